@@ -54,7 +54,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} replicas on {{ $labels.instance }} have damage that is not repaired"
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have damaged ranges that are not repaired; lograft cluster health lists them"
       - alert: LograftVoterStalled
         expr: max by (job) (lograft_stalled_voters) > 0 or max by (job) (lograft_silent_voters) > 0
         for: 5m

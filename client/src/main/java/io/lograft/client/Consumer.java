@@ -311,7 +311,7 @@ public final class Consumer implements AutoCloseable {
      * list is empty after a timeout or {@link #wakeup}.
      *
      * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
-     * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH or UNKNOWN_TOPIC. The partition keeps its position, and
+     * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, RECORDS_DAMAGED or UNKNOWN_TOPIC. The partition keeps its position, and
      * other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would be empty throws again, until you
      * assign the partition again or seek in the recreated topic.
      */

@@ -7,6 +7,7 @@ import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
+import io.lograft.proto.v1.GiveUpRangeRequest;
 import io.lograft.proto.v1.HistoryServiceGrpc;
 import io.lograft.proto.v1.LeaderLoad;
 import io.lograft.proto.v1.ListEventsRequest;
@@ -85,8 +86,37 @@ public final class Operations {
             long heapUsedBytes,
             long heapMaxBytes) {}
 
-    /** A replica with damage that is not repaired yet. It cannot be read from {@code offset} to below {@code endOffset}. */
-    public record DamagedReplica(TopicPartition partition, int brokerId, long offset, long endOffset) {}
+    /**
+     * One damaged range of a replica, which cannot be read from {@code offset} to below {@code endOffset}.
+     *
+     * @param isUnavailable true if no other copy of the range has been found; false while it is being repaired
+     */
+    public record DamagedReplica(
+            TopicPartition partition, int brokerId, long offset, long endOffset, boolean isUnavailable) {
+        /** Creates a range that is being repaired. */
+        public DamagedReplica(TopicPartition partition, int brokerId, long offset, long endOffset) {
+            this(partition, brokerId, offset, endOffset, false);
+        }
+    }
+
+    /** What the caller of {@link #giveUpRange} accepts. */
+    public enum GiveUpMode {
+        /** Nothing is changed. */
+        DRY_RUN,
+        /** The call fails with UNSAFE_CHANGE if a source may still have the records, or a transaction must be aborted. */
+        SAFE,
+        /** The range is given up in those cases too. */
+        FORCED
+    }
+
+    /**
+     * The consequences of giving up a range, besides the loss of its records.
+     *
+     * @param doubtfulSources the places that may still have the records, such as "broker 3"
+     * @param abortedTransactionOffsets the first offsets of the transactions that are aborted in this partition
+     * @param lostState what the coordinator of an internal topic loses, for people; empty for other topics
+     */
+    public record GiveUpResult(List<String> doubtfulSources, List<Long> abortedTransactionOffsets, String lostState) {}
 
     /**
      * The load of all partitions that have a leader.
@@ -111,6 +141,9 @@ public final class Operations {
      * @param found what the topic has, for people, such as "12 partitions"
      */
     public record PolicyViolation(String topic, String rule, String allowed, String found) {}
+
+    /** Longer than a broker waits for the leader. */
+    private static final Duration GIVE_UP_TIMEOUT = Duration.ofSeconds(130);
 
     private final AdminCalls calls;
 
@@ -180,6 +213,15 @@ public final class Operations {
                 .toList();
     }
 
+    /** Returns the ids of the brokers that refuse new producers, because they have reached {@code max.producer.states}. */
+    public List<Integer> brokersRefusingProducers() {
+        return withoutPartitions().getProcessesList().stream()
+                .filter(one -> one.getRefusesProducers())
+                .map(one -> one.getBrokerId())
+                .sorted()
+                .toList();
+    }
+
     /** Returns the damaged replicas of the topics that you may see, from the brokers that respond in time. */
     public List<DamagedReplica> damagedReplicas() {
         return withoutPartitions().getDamagedReplicasList().stream()
@@ -187,8 +229,32 @@ public final class Operations {
                         new TopicPartition(one.getTopic(), one.getPartition()),
                         one.getBrokerId(),
                         one.getOffset(),
-                        one.getEndOffset()))
+                        one.getEndOffset(),
+                        one.getUnavailable()))
                 .toList();
+    }
+
+    /**
+     * Gives up the records from {@code offset} to below {@code endOffset} for good, so that readers continue after them. Throws
+     * with INVALID_REQUEST unless that is exactly one of the leader's {@linkplain #damagedReplicas damaged ranges}. Waits for
+     * about two minutes at most; after REQUEST_TIMED_OUT the leader still continues.
+     */
+    public GiveUpResult giveUpRange(TopicPartition partition, long offset, long endOffset, GiveUpMode mode) {
+        GiveUpRangeRequest request = GiveUpRangeRequest.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setOffset(offset)
+                .setEndOffset(endOffset)
+                .setValidateOnly(mode.equals(GiveUpMode.DRY_RUN))
+                .setForce(mode.equals(GiveUpMode.FORCED))
+                .build();
+        return AdminCalls.join(calls.callLongRunning(
+                AdminCalls.idempotent(OperationsServiceGrpc.getGiveUpRangeMethod(), request),
+                GIVE_UP_TIMEOUT,
+                reply -> new GiveUpResult(
+                        List.copyOf(reply.getDoubtfulSourcesList()),
+                        List.copyOf(reply.getAbortedTransactionOffsetsList()),
+                        reply.getLostState())));
     }
 
     private DescribeLoadResponse withoutPartitions() {

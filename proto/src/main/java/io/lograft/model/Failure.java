@@ -19,11 +19,20 @@ public record Failure(
     /** The detail with the address that the SDK tried last, if no broker could answer. */
     public static final String ADDRESS = "address";
 
-    /** The detail of {@code LOG_TRUNCATED} with the partition's number. */
+    /** The detail of {@code LOG_TRUNCATED} or of a damaged range with the partition's number. */
     public static final String PARTITION = "partition";
 
     /** The detail of {@code LOG_TRUNCATED} with the first offset that differs from what the consumer read. */
     public static final String DIVERGING_OFFSET = "diverging_offset";
+
+    /** The detail of a damaged range with the topic's name. */
+    public static final String TOPIC = "topic";
+
+    /** The detail with the first offset of a damaged range. */
+    public static final String DAMAGED_OFFSET = "damaged_offset";
+
+    /** The detail with the first offset after a damaged range. */
+    public static final String DAMAGED_END_OFFSET = "damaged_end_offset";
 
     /** The detail of {@code UNKNOWN_GROUP} with the time since the group's offsets expired, if that is known. */
     public static final String EXPIRED_AGO_MS = "expired_ago_ms";

@@ -157,7 +157,7 @@ public final class GrpcErrors {
                     UNKNOWN_GROUP,
                     UNKNOWN_TRANSACTIONAL_ID -> Code.NOT_FOUND;
             case TOPIC_ALREADY_EXISTS, DUPLICATE_BROKER_ID, DUPLICATE_SEQUENCE, ALREADY_A_VOTER -> Code.ALREADY_EXISTS;
-            case CORRUPT_BATCH, LOG_TRUNCATED -> Code.DATA_LOSS;
+            case CORRUPT_BATCH, LOG_TRUNCATED, RECORDS_DAMAGED -> Code.DATA_LOSS;
             case OFFSET_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
             case OUTCOME_UNKNOWN, REBALANCE_IN_PROGRESS -> Code.ABORTED;
             case UNKNOWN_PRODUCER,

@@ -26,8 +26,8 @@ final class BrokerArchitectureTest {
 
     /** The packages that decide. The simulator runs them, so they use no thread, clock, file or socket. */
     private static final String[] PURE =
-            packages("invariant balance health log.state log.retention validation replica participant"
-                    + " host.life host.scrub cluster.session group group.classic group.consumer group.share group.assign transaction queue"
+            packages("invariant balance health log.state log.damage log.retention validation replica participant"
+                    + " host.life host.repair host.scrub cluster.session group group.classic group.consumer group.share group.assign transaction queue"
                     + " queue.partition queue.redrive remote remote.point mirror dump.format");
 
     /** The cores that share a package with their shells. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "repair",
         description =
-                "Make the logs that a broker's start finds damaged usable again, for partitions that have no other"
-                        + " replica. Each is cut before its damage, and the segments that change are kept. The broker must be stopped.",
+                "Cut off the doubtful end of each log that is too damaged to open, for partitions that have no other replica."
+                        + " The segments that change are kept. Damaged ranges before the end stay. The broker must be stopped.",
         footer = {"", "Example:", "  lograft log repair data/log"})
 final class LogRepairCommand implements Callable<Integer> {
     private static final String IDENTITY = "meta.properties";
@@ -37,7 +38,15 @@ final class LogRepairCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    record RepairedLog(String topic, int partition, String damage, long logEndOffset, List<String> keptIn) {}
+    record RepairedLog(
+            String topic,
+            int partition,
+            String damage,
+            long logEndOffset,
+            List<String> keptIn,
+            List<Range> damagedRanges) {}
+
+    record Range(long firstOffset, long lastOffset) {}
 
     @Override
     public Integer call() {
@@ -99,7 +108,14 @@ final class LogRepairCommand implements Callable<Integer> {
                 directory
                         .repair(name, System.currentTimeMillis())
                         .ifPresent(done -> repaired.add(new RepairedLog(
-                                name.topic(), name.partition(), done.damage(), done.logEndOffset(), done.keptIn())));
+                                name.topic(),
+                                name.partition(),
+                                done.damage(),
+                                done.logEndOffset(),
+                                done.keptIn(),
+                                done.damagedRanges().stream()
+                                        .map(range -> new Range(range.startOffset(), range.endOffset() - 1))
+                                        .toList())));
             } catch (IOException failed) {
                 failures.add(name + " cannot be repaired: " + DiskFault.describe(failed));
             }
@@ -125,6 +141,9 @@ final class LogRepairCommand implements Callable<Integer> {
                 + " now, and may lack acknowledged records"
                 + "\n  damage: " + log.damage()
                 + (log.keptIn().isEmpty() ? "" : "\n  kept in: " + String.join(", ", log.keptIn()))
+                + log.damagedRanges().stream()
+                        .map(range -> "\n  still damaged: offsets " + range.firstOffset() + " to " + range.lastOffset())
+                        .collect(Collectors.joining())
                 + "\n  if it has no leader once the broker runs: lograft topic elect-leader " + log.topic()
                 + " --partition " + log.partition() + " --unclean";
     }

@@ -14,8 +14,14 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "partition",
-        description = "Move replicas between brokers and log directories, and explain a partition's problems.",
-        subcommands = {ReassignCommand.class, MoveReplicaLogDirCommand.class, ExplainPartitionCommand.class})
+        description =
+                "Move replicas between brokers and log directories, explain a partition's problems, and give up damaged records.",
+        subcommands = {
+            ReassignCommand.class,
+            MoveReplicaLogDirCommand.class,
+            ExplainPartitionCommand.class,
+            GiveUpRangeCommand.class
+        })
 public final class PartitionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,8 @@ final class LogRepairCommandTest {
                     .orElseThrow();
         }
         Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), (int) Files.size(segment) - 1));
+        // After a clean shutdown the end is known, and the log opens with a damaged range.
+        Files.delete(root.resolve(".clean-shutdown"));
         String partition = segment.getParent().toString();
 
         assertThat(run(0, "log", "repair", partition))
@@ -43,6 +46,25 @@ final class LogRepairCommandTest {
 
         Files.delete(segment.resolveSibling("partition.metadata"));
         assertThat(run(1, "log", "repair", partition)).contains("cannot be repaired");
+    }
+
+    @Test
+    void listsTheDamagedRangesBeforeTheEnd() throws IOException {
+        SampleDirectory.write(root.toFile());
+        Files.delete(root.resolve(".clean-shutdown"));
+        List<Path> segments;
+        try (Stream<Path> files = Files.list(root.resolve("orders-0"))) {
+            segments = files.filter(file ->
+                            file.toString().endsWith(".log") && file.toFile().length() > 0)
+                    .sorted()
+                    .toList();
+        }
+        for (Path segment : List.of(segments.getFirst(), segments.getLast())) {
+            Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), (int) Files.size(segment) - 1));
+        }
+
+        assertThat(run(0, "log", "repair", root.toString())).containsOnlyOnce("\n  still damaged: offsets ");
+        assertThat(run(1, "log", "dump", root.resolve("orders-0").toString())).contains("damaged-range firstOffset=");
     }
 
     private static String run(int status, String... arguments) {

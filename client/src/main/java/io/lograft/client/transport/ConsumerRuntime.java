@@ -442,10 +442,10 @@ public final class ConsumerRuntime {
                                 || code == ErrorCode.UNKNOWN_PARTITION) {
                             report(state, reply.failure());
                         }
-                        if (code.isRetriable() || code.isDenial()) {
+                        if (code.isRetriable() || PartitionFetcher.needsOperator(code)) {
                             loop.schedule(
                                     () -> lookUp(state, lookUp),
-                                    code.isDenial() ? PartitionFetcher.DENIAL_AGAIN_MS : 1);
+                                    code.isRetriable() ? 1 : PartitionFetcher.REPORT_AGAIN_MS);
                         }
                     }
                 });

@@ -80,7 +80,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aReplicaWithADamagedLogIsReportedAndRefilled() throws Exception {
+    void aReplicaWithADamagedLogIsReportedAndRepaired() throws Exception {
         underLoad(() -> {
             for (int round = 0; round < ROUNDS; round++) {
                 awaitCheckpoints();
@@ -95,7 +95,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void withoutTheScrubDamageThatIsReadIsReportedAndRefilled() throws Exception {
+    void withoutTheScrubDamageThatIsReadIsReportedAndRepaired() throws Exception {
         settings.add("log.scrub.bytes.per.second=0");
         underLoad(() -> {
             awaitCheckpoints();
@@ -119,8 +119,7 @@ class DamagedFilesTest {
                     // A header's, then a record's.
                     flipBit(segment, reports.isEmpty() ? 0 : Files.size(segment) / 2);
                     String name = TestTopic.NAME + "-" + partition.number();
-                    reports.add(name + ": this replica is lost and will be refilled: " + name + "/"
-                            + segment.getFileName() + " is damaged at position ");
+                    reports.add("are damaged: " + name + "/" + segment.getFileName() + " is damaged at position ");
                 }
             }
         }
@@ -158,7 +157,10 @@ class DamagedFilesTest {
     private void assertReported(List<String> reports) {
         int before = brokers.said(VICTIM).length();
         brokers.restart(List.of(VICTIM));
-        assertThat(brokers.said(VICTIM).substring(before)).contains(reports);
+        Eventually.holds(
+                HEALING_MAX,
+                () -> reports + " by broker " + VICTIM,
+                () -> reports.stream().allMatch(brokers.said(VICTIM).substring(before)::contains));
     }
 
     /** Damages a segment of each partition; returns what the broker has to say of that. */
@@ -172,10 +174,10 @@ class DamagedFilesTest {
             Path sealed = segments.get(round % segments.size());
             Damage damage = Damage.number(round * TestTopic.PARTITIONS + partition);
             damage.apply(sealed);
-            // Where a segment is gone, the one before it is followed by the wrong one.
-            String where = damage == Damage.DELETED ? "" : sealed.getFileName() + " is damaged at position ";
-            String name = TestTopic.NAME + "-" + partition;
-            reports.add(name + ": this replica is lost and will be refilled: " + name + "/" + where);
+            // Bytes behind a segment's last batch cost no record, so they are only cut off.
+            if (damage != Damage.GARBAGE_ADDED) {
+                reports.add("are damaged: " + TestTopic.NAME + "-" + partition + "/");
+            }
         }
         return reports;
     }
@@ -244,7 +246,7 @@ class DamagedFilesTest {
             try (RecordLoad load = RecordLoad.start(cluster, TestTopic.NAME, LoadShape.DEFAULT.of(0, 4_000))) {
                 load.awaitAcknowledged(24_000, HEALING_MAX);
                 part.run();
-                Faults.awaitHealth(cluster, HEALING_MAX);
+                awaitHealth();
                 load.finish(Duration.ofMinutes(5));
                 load.audit(cluster);
             }
@@ -267,6 +269,10 @@ class DamagedFilesTest {
     private void awaitHealth() {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Faults.awaitHealth(cluster, HEALING_MAX);
+            Eventually.holds(
+                    HEALING_MAX,
+                    "all damage is repaired",
+                    () -> cluster.admin().operations().damagedReplicas().isEmpty());
         }
     }
 

@@ -67,7 +67,7 @@ class ScrubRepairTest {
             Eventually.holds(
                     PATIENCE,
                     "the repair at broker " + id,
-                    () -> brokers.said(id).contains("orders-0: the scrub has repaired"));
+                    () -> brokers.said(id).contains("are repaired from broker"));
             assertThat(segment(id)).hasBinaryContent(sound);
             assertThat(brokers.said(id)).doesNotContain("this replica is lost");
         }
@@ -90,12 +90,12 @@ class ScrubRepairTest {
         Eventually.holds(
                 PATIENCE,
                 "the repair",
-                () -> holders.stream().anyMatch(id -> brokers.said(id).contains("orders-0: the scrub has repaired")));
+                () -> holders.stream().anyMatch(id -> brokers.said(id).contains("are repaired from broker")));
         brokers.stop(brokers.ids());
     }
 
     @Test
-    void damageInTheLastCopyIsATroubleAndHoldsUpANewReplicaUntilItsRecordsAreDeleted() throws Exception {
+    void damageInTheLastCopyIsATroubleUntilItsRecordsAreDeleted() throws Exception {
         int holder = startWithRecords(1).getFirst();
         brokers.stop(List.of(holder));
         misspell(holder, "second");
@@ -108,8 +108,8 @@ class ScrubRepairTest {
                             Map.of(new TopicPartition("orders", 0), List.of(holder, holder % 3 + 1)),
                             ReassignmentOptions.unlimited());
         }
-        operator.sees("cluster health", "1 replica is damaged.*orders-0 on broker " + holder + " at offset 1");
-        operator.sees("partition explain orders 0", "move the consumers to offset 2");
+        operator.sees("cluster health", "damaged.*orders-0 on broker " + holder + " at offset 1");
+        operator.sees("partition explain orders 0", "give-up-range orders 0 --offsets 1-1");
 
         operator.runs("topic delete-records orders --partition 0 --before 2");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {

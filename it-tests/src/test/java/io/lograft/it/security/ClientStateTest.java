@@ -2,6 +2,7 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.report.HealthReport;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.it.fixtures.ClusterProcesses;
@@ -17,6 +18,7 @@ import io.lograft.record.NamedProducerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -72,6 +74,26 @@ final class ClientStateTest {
 
         try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
             cluster.admin().createTopic(NewTopic.of("t").withPartitions(PARTITIONS));
+        }
+    }
+
+    @Test
+    void healthFailsWhileProducersAreRefused() throws Exception {
+        broker.configure(1, "max.producer.states=200");
+        broker.start(root);
+        try (Lograft cluster = Lograft.connect(broker.bootstrap());
+                KafkaPipeline scripts = connect()) {
+            cluster.admin().createTopic(NewTopic.of("t").withPartitions(PARTITIONS));
+            assertThat(cluster.admin().operations().brokersRefusingProducers()).isEmpty();
+            scripts.ask(
+                    newProducers(scripts, 400).stream()
+                            .map(id -> produce(id, 0))
+                            .toList(),
+                    8,
+                    ProduceResponseData.class);
+
+            assertThat(HealthReport.collect(cluster.admin()).findings(Instant.now()))
+                    .anyMatch(finding -> finding.startsWith("new producers are refused by broker 1"));
         }
     }
 

@@ -102,6 +102,8 @@ abstract class RpcMatrix {
             AddPartitions | alter absent | topic: "absent"
             AlterTopic | alter-configs absent | topic: "absent"
             DeleteRecords | delete absent | deletions { topic: "absent" }
+            GiveUpRange | delete absent | topic: "absent"
+            GiveUpRange | alter cluster | topic: "__consumer_offsets"
             DescribeSettings | describe-configs matrix | topic: "matrix"
             DescribeSettings | describe-configs cluster | broker_id: 1
             AlterBrokerSettings | alter-configs cluster

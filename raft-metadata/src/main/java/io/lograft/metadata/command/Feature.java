@@ -72,7 +72,9 @@ public enum Feature {
     DEAD_LETTER_PRINCIPAL(7, "storing which user chose a dead-letter topic"),
     SCRUB(7, "the scrub"),
 
-    SUBNET_ACLS(8, "new ACLs for subnets");
+    TRIMMED_OBJECTS(8, "retention within remote objects"),
+    SUBNET_ACLS(8, "new ACLs for subnets"),
+    DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 
     private final int version;
     private final String description;

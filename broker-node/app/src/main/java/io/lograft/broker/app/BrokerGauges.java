@@ -7,6 +7,7 @@ import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.host.LogDirectoryRegistry;
+import io.lograft.broker.host.LogDirectoryRepairer;
 import io.lograft.broker.host.LogDirectoryScrubber;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
@@ -67,12 +68,14 @@ record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession se
 
     void ofScrub(LogDirectoryScrubber scrub) {
         metrics.register(Metric.SCRUB_BYTES, scrub.toString(), scrub::verifiedBytes);
-        metrics.register(Metric.SCRUB_FINDINGS, scrub.toString(), scrub::findings);
-        metrics.register(Metric.SCRUB_PATCHES, scrub.toString(), scrub::patches);
-        metrics.register(
-                Metric.SCRUB_DAMAGED, scrub.toString(), () -> scrub.progress().damagedCount());
         metrics.register(
                 Metric.SCRUB_PASS_END, scrub.toString(), () -> scrub.progress().endedMs() / 1_000.0);
+    }
+
+    void ofRepairs(LogDirectoryRepairer repairer) {
+        metrics.register(Metric.SCRUB_FINDINGS, repairer.toString(), repairer::findings);
+        metrics.register(Metric.SCRUB_PATCHES, repairer.toString(), repairer::patches);
+        metrics.register(Metric.SCRUB_DAMAGED, repairer.toString(), repairer::damagedCount);
     }
 
     void ofMetadata(ControllerNode controller) {

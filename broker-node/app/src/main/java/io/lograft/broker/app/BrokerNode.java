@@ -238,7 +238,8 @@ public final class BrokerNode implements AutoCloseable {
         BrokerGauges gauges = new BrokerGauges(metrics, config, session);
         gauges.ofPartitions(member.registry());
         gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
-        member.scrubs().all().forEach(gauges::ofScrub);
+        member.repairs().scrubs().forEach(gauges::ofScrub);
+        member.repairs().repairers().forEach(gauges::ofRepairs);
         gauges.ofMetadata(controller);
         EmbeddedClientFactory ownClients = new EmbeddedClientFactory(
                 this::ownAddress, security.credentials(), config.operations().rack());
@@ -283,8 +284,16 @@ public final class BrokerNode implements AutoCloseable {
                 security.authorizer(),
                 fatal);
         balance = new BalancerWiring(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
-        insight =
-                new MonitoringWiring(serviceParts, partitions, coordinators, security, member.scrubs(), metrics, fatal);
+        insight = new MonitoringWiring(
+                serviceParts,
+                partitions,
+                coordinators,
+                security,
+                schemas,
+                member.repairs(),
+                config.storage().log().producerBudget(),
+                metrics,
+                fatal);
         console = new ConsoleHandler(
                 new ConsoleAccessPolicy(
                         config.operations().hasConsole(),

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.api.operations.DiagnosticsServiceApi;
+import io.lograft.broker.api.operations.GiveUpRangeHandler;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.operations.OperationsServiceApi;
@@ -12,13 +13,14 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
+import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.group.GroupOffsetsSummary;
-import io.lograft.broker.host.ScrubService;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
@@ -76,7 +78,9 @@ final class MonitoringWiring implements AutoCloseable {
             ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             SecurityWiring security,
-            ScrubService scrubs,
+            SchemaRegistryWiring schemas,
+            RepairService repairs,
+            ProducerStateBudget producers,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
@@ -94,10 +98,17 @@ final class MonitoringWiring implements AutoCloseable {
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.LocalSources(
-                        parts.state(), eventLog, settings, partitions.replicas(), policies, scrubs::damaged),
+                        parts.state(),
+                        eventLog,
+                        settings,
+                        partitions.replicas(),
+                        policies,
+                        () -> producers.isRefusing(clock.nowMs()),
+                        repairs::damaged),
                 parts.clientCommands(),
                 security::upgradeBlockedReason,
                 peers,
+                new GiveUpRangeHandler(state, repairs, schemas::skipIdsOfDamagedRecords, peers, eventLog),
                 worker);
         authorizer = security.authorizer();
         BrokerDiagnosticsCollector report = new BrokerDiagnosticsCollector(

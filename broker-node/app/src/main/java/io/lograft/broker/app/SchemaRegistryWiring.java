@@ -35,6 +35,7 @@ import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.model.InternalTopic;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -103,6 +104,11 @@ final class SchemaRegistryWiring implements AutoCloseable {
         validation = new ProduceSchemaValidator(store, clientCalls);
         changes = new SchemaRegistryWriteService(
                 store, work, guards, () -> MirrorSchemaCopiers.newIdBlockedReason(session.image()));
+    }
+
+    /** See {@link SchemaLogLeaderServiceApi#skipIdsOfDamagedRecords}. */
+    CompletableFuture<Void> skipIdsOfDamagedRecords() {
+        return ledLog.skipIdsOfDamagedRecords();
     }
 
     /** This broker's copy of the registry. */

@@ -56,6 +56,10 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     private final Deque<Deferred> deferred = new ArrayDeque<>();
     private State state = State.FOLLOWING;
     private int epoch = -1;
+
+    /** Why this leader could not load the partition; null unless it waits to try again. */
+    private String loadFailure;
+
     private CoordinatorLogReader reader;
     private C core;
     private Inbox inbox;
@@ -101,6 +105,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     }
 
     private void checkPartition() {
+        loadFailure = null;
         ReplicaReadBounds view = partition.view();
         if (!view.isLeader()) {
             if (state != State.FOLLOWING) {
@@ -164,7 +169,8 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
         } catch (IOException failed) {
             partition.readFailed(failed);
             LOG.error("{}: the {} cannot be loaded: {}", partition.name(), contents(), failed.toString());
-            stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + failed.getMessage());
+            loadFailure = "the " + contents() + " of " + partition.name() + " cannot be loaded: " + failed.getMessage();
+            stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, loadFailure);
             loop.schedule(RELOAD_AFTER_FAILURE_MS, this::checkPartition);
         }
     }
@@ -206,6 +212,10 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
             whenLoaded(() -> handle(request, disconnected, reply), reply);
             return;
         }
+        if (loadFailure != null) {
+            reply.accept(kind.refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, loadFailure));
+            return;
+        }
         if (state == State.FOLLOWING) {
             reply.accept(kind.refusal(
                     ErrorCode.NOT_COORDINATOR,
@@ -235,7 +245,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
      * return stale state.
      */
     public void handleAsOf(int leaderEpoch, Q request, CompletableFuture<Void> disconnected, Consumer<A> reply) {
-        if (state == State.FOLLOWING || epoch < leaderEpoch) {
+        if ((state == State.FOLLOWING && loadFailure == null) || epoch < leaderEpoch) {
             reply.accept(kind.refusal(
                     ErrorCode.NOT_COORDINATOR,
                     partition.name() + " is led in epoch " + leaderEpoch + ", and not here or not yet"));
@@ -374,6 +384,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
 
     /** Stops the shard because its replica was removed from this broker. */
     public void close() {
+        loadFailure = null;
         stop(ErrorCode.NOT_COORDINATOR, partition.name() + " is no longer here");
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.queue;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.List;
  * The result of a queue worker's acquire request for one partition: the records now leased to (locked for) that worker,
  * or an error.
  *
+ * @param failure has the code NONE if there is no error
  * @param batches whole batches as they are stored, one in each buffer, in order. They may hold records that are not
  *     leased. Their bytes must not be changed
  * @param ranges the leased records, in order
@@ -19,8 +21,7 @@ import java.util.List;
  */
 public record QueueAcquireResult(
         PartitionId partition,
-        ErrorCode error,
-        String message,
+        Failure failure,
         List<ByteBuffer> batches,
         List<QueueLeasedRange> ranges,
         int leaseMs,
@@ -33,11 +34,23 @@ public record QueueAcquireResult(
             List<ByteBuffer> batches,
             List<QueueLeasedRange> ranges,
             int leaseMs) {
-        this(partition, error, message, batches, ranges, leaseMs, false);
+        this(partition, new Failure(error, message), batches, ranges, leaseMs, false);
     }
 
     public static QueueAcquireResult refused(PartitionId partition, ErrorCode error, String message) {
         return new QueueAcquireResult(partition, error, message, List.of(), List.of(), 0);
+    }
+
+    public static QueueAcquireResult refused(PartitionId partition, Failure failure) {
+        return new QueueAcquireResult(partition, failure, List.of(), List.of(), 0, false);
+    }
+
+    public ErrorCode error() {
+        return failure.code();
+    }
+
+    public String message() {
+        return failure.message();
     }
 
     public int recordCount() {

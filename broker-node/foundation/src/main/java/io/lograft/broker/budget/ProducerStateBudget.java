@@ -49,6 +49,9 @@ public final class ProducerStateBudget {
     private static final int USUAL_REPLICAS = 3;
     private static final int TENANTS_MAX = 10_000;
 
+    /** A refused client retries sooner than this. */
+    private static final long REFUSAL_REPORTED_MS = 60_000;
+
     /** How long a new producer's state must be retained. */
     public enum StateRetention {
         WHILE_IT_RETRIES,
@@ -63,6 +66,7 @@ public final class ProducerStateBudget {
     private final AtomicLong states = new AtomicLong();
     private final AtomicLong ledStates = new AtomicLong();
     private final AtomicLong namedStates = new AtomicLong();
+    private volatile long refusingUntilMs = Long.MIN_VALUE;
 
     // These two are guarded by this object's monitor.
     private final Map<Tenant, Integer> admittedWhileFull = new HashMap<>();
@@ -106,17 +110,23 @@ public final class ProducerStateBudget {
 
     /** Returns why a leader must reject a new producer of this client now, or empty if it may accept it. */
     public Optional<Failure> refusal(Tenant tenant, String clientId, StateRetention stateRetention, long nowMs) {
-        // A new follower treats all producers in its leader's history as recent. That must not lock clients out.
+        // A follower can refuse no producer, so its states alone must not lock clients out.
         long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
         long end = (long) (statesMax * (stateRetention == StateRetention.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));
         if (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs)) {
             return Optional.empty();
         }
+        refusingUntilMs = nowMs + REFUSAL_REPORTED_MS;
         return Optional.of(refusals.refuse(
                 BrokerOverloadLimit.PRODUCER_STATES,
                 "this broker has " + states() + " producer states, and takes no new producer of " + tenant
                         + " (client id '" + ClientUsageKey.shortened(clientId)
                         + "') until some expire; reuse producers instead of creating new ones"));
+    }
+
+    /** Returns true if the budget is full, and has refused a producer within the last minute. */
+    public boolean isRefusing(long nowMs) {
+        return nowMs < refusingUntilMs && states() >= statesMax;
     }
 
     private synchronized boolean takeFromReserve(Tenant tenant, long free, long nowMs) {

@@ -425,19 +425,19 @@ public enum Metric {
             Section.DISKS,
             Type.COUNTER,
             "lograft_scrub_findings",
-            "Damaged places that the scrub has found.",
+            "Damaged ranges of offsets that a start, a read, the cleaner or the scrub has found.",
             "directory"),
     SCRUB_PATCHES(
             Section.DISKS,
             Type.COUNTER,
             "lograft_scrub_patches",
-            "Damaged places that the scrub has overwritten with another replica's batches.",
+            "Damaged ranges that were filled from another copy, or given up.",
             "directory"),
     SCRUB_DAMAGED(
             Section.DISKS,
             Type.GAUGE,
             "lograft_scrub_damaged_replicas",
-            "Replicas with damage that the scrub has not repaired yet.",
+            "Replicas with one or more damaged ranges that are not repaired yet.",
             "directory"),
     SCRUB_PASS_END(
             Section.DISKS,

@@ -33,6 +33,16 @@ final class ProducerStateBudgetTest {
     }
 
     @Test
+    void aRefusalIsReportedForAMinuteOrUntilThereIsRoom() {
+        assertThat(budget.isRefusing(0)).isFalse();
+        fill(ProducerStateBudget.StateRetention.WHILE_IT_RETRIES, 0);
+        assertThat(budget.isRefusing(59_999)).isTrue();
+        assertThat(budget.isRefusing(60_000)).isFalse();
+        log.count(999);
+        assertThat(budget.isRefusing(0)).isFalse();
+    }
+
+    @Test
     void aDayOfNewNamesLeavesRoomForOtherProducers() {
         for (long nowMs = 0; nowMs < DAY_MS; nowMs += 600_000) {
             fill(ProducerStateBudget.StateRetention.UNTIL_EXPIRY, nowMs);

@@ -6,10 +6,12 @@ import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.TopicDescription;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,7 +190,7 @@ final class ConsoleRecordSearch {
         windows.unread().forEach((partition, offset) -> consumer.seek(named(partition), offset));
         long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
         while (!windows.isDone() && bytesRead < BYTES_MAX && System.nanoTime() - deadlineNs < 0) {
-            List<ConsumerRecord> records = consumer.poll(Duration.ofMillis(100));
+            List<ConsumerRecord> records = poll(consumer);
             records.forEach(record -> take(record, windows));
             // Compaction leaves offsets without records, which only the position passes.
             for (int partition : records.isEmpty()
@@ -206,6 +208,18 @@ final class ConsoleRecordSearch {
                     .forEach(partition -> consumer.readFailure(named(partition)).ifPresent(failure -> {
                         throw failure;
                     }));
+        }
+    }
+
+    /** Polls once. A damaged range stays the partition's read failure, and must not hide the records that were found. */
+    private static List<ConsumerRecord> poll(Consumer consumer) {
+        try {
+            return consumer.poll(Duration.ofMillis(100));
+        } catch (LograftException failed) {
+            if (failed.code() != ErrorCode.RECORDS_DAMAGED) {
+                throw failed;
+            }
+            return List.of();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.dump;
 
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -55,6 +56,10 @@ final class AuxiliaryLogFileDump {
 
     private record Cut(long offset) {}
 
+    private record Damaged(long firstOffset, long lastOffset) {}
+
+    private record Gap(long firstOffset, long lastOffset, long doubtfulFromOffset, boolean holdsWrites) {}
+
     private record Checkpoint(String topic, long partition, long offset) {}
 
     private record Property(String name, Optional<String> value) {}
@@ -86,6 +91,7 @@ final class AuxiliaryLogFileDump {
                             LogDumpFileNames.TRUNCATION_POINT,
                             LogDumpFileNames.COMPACTION,
                             LogDumpFileNames.TOMBSTONE_HORIZON,
+                            LogDumpFileNames.DAMAGED_RANGES,
                             LogDumpFileNames.RECOVERY_POINTS,
                             LogDumpFileNames.HIGH_WATERMARKS,
                             LogDumpFileNames.LOG_STARTS,
@@ -96,6 +102,7 @@ final class AuxiliaryLogFileDump {
                             "boot-id",
                             "failed-boot-id",
                             "lost-producers",
+                            "append-times",
                             "other-disks",
                             "broker.pid" -> true;
                     default -> false;
@@ -120,6 +127,7 @@ final class AuxiliaryLogFileDump {
                     LogDumpFileNames.LOG_STARTS,
                     LogDumpFileNames.CLEANER_OFFSETS -> offsets(out, path, content);
             case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION -> fields(out, path, name, content);
+            case LogDumpFileNames.DAMAGED_RANGES -> damagedRanges(out, path, content);
             case LogDumpFileNames.META -> properties(out, path, content);
             default -> mark(out, path, content);
         }
@@ -216,6 +224,28 @@ final class AuxiliaryLogFileDump {
         history.get()
                 .starts()
                 .forEach(start -> out.content("leader-epoch", new Epoch(start.epoch(), start.startOffset())));
+    }
+
+    private static void damagedRanges(LogDumpOutput out, String path, byte[] content) {
+        out.file(path, "damaged-ranges", content.length);
+        Optional<KnownDamage> damage = LogDumpTextFileReader.checkpoint(content).flatMap(KnownDamage::parse);
+        if (damage.isEmpty()) {
+            out.problem(path, 0, -1, "not a version 0 checkpoint with the stated number of ranges");
+            return;
+        }
+        damage.get()
+                .ranges()
+                .forEach(
+                        range -> out.content("damaged-range", new Damaged(range.startOffset(), range.endOffset() - 1)));
+        damage.get()
+                .gaps()
+                .forEach(gap -> out.content(
+                        "producer-state-gap",
+                        new Gap(
+                                gap.range().startOffset(),
+                                gap.range().endOffset() - 1,
+                                gap.doubtfulFrom(),
+                                gap.holdsWrites())));
     }
 
     private static void truncationPoint(LogDumpOutput out, String path, byte[] content) {

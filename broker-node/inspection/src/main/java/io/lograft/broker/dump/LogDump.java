@@ -96,6 +96,8 @@ public final class LogDump {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
             } else if (name.endsWith("-kept")) {
                 out.notice(child, -1, -1, "records that an unclean election or a repair has given up");
+            } else if (name.endsWith("-removed")) {
+                out.notice(child, -1, -1, "a removed replica that is kept while other replicas may need its records");
             } else if (name.endsWith("-damaged")) {
                 out.notice(child, -1, -1, "a damaged log that is set aside until its replica is in sync");
             } else if (MetadataDirectoryDump.isMetadata(child)) {

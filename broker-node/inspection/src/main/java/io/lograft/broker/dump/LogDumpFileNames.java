@@ -18,6 +18,7 @@ final class LogDumpFileNames {
     static final String SNAPSHOT = ".snapshot";
     static final String EPOCHS = "leader-epoch-checkpoint";
     static final String PARTITION_METADATA = "partition.metadata";
+    static final String DAMAGED_RANGES = "damaged-ranges";
     static final String TRUNCATION_POINT = "truncation-point";
     static final String COMPACTION = "compaction-checkpoint";
     static final String TOMBSTONE_HORIZON = "tombstone-horizon";

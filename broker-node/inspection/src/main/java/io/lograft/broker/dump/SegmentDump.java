@@ -6,6 +6,7 @@ import io.lograft.broker.dump.format.BatchDumpFormatter;
 import io.lograft.broker.dump.format.GroupRecordDumpFormatter;
 import io.lograft.broker.dump.format.LogDumpEntry;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
+import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
 import io.lograft.record.BatchFault;
@@ -180,6 +181,10 @@ final class SegmentDump {
             out.countBatch(frame.recordCount());
             out.content(document(frame));
         }
+        if (!frame.isValid() && frame.header() != null && DamagePlaceholder.is(frame.header())) {
+            placeholder(frame, indexes);
+            return;
+        }
         if (!frame.isValid()) {
             if (context.mayBeTorn(base, frame.baseOffset())) {
                 suspect = suspect == null ? frame : suspect;
@@ -203,6 +208,22 @@ final class SegmentDump {
             if (indexes.isPresent()) {
                 indexes.get().frame(frame);
             }
+        }
+    }
+
+    /** Reports a placeholder. Its offsets and its epoch are valid, so the other checks continue across it. */
+    private void placeholder(DumpedBatch frame, Optional<SegmentIndexVerifier> indexes) throws IOException {
+        out.problem(
+                path,
+                frame.position(),
+                frame.baseOffset(),
+                "a placeholder for offsets " + frame.baseOffset() + " to " + frame.lastOffset()
+                        + ", whose records are damaged and not repaired yet");
+        if (options.isVerifying()) {
+            checks.frame(path, frame);
+        }
+        if (indexes.isPresent()) {
+            indexes.get().frame(frame);
         }
     }
 

@@ -6,6 +6,7 @@ import io.lograft.client.group.GroupDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,7 +14,7 @@ import java.util.Optional;
  * for {@link #fetch}.
  */
 record DamagedReplicaFindings(List<DamagedReplica> damaged) {
-    private static final String START_PEERS = "start the brokers of its other replicas";
+    private static final String START_PEERS = "if a broker with another replica is down, start it";
 
     static DamagedReplicaFindings fetch(Admin admin) {
         return new DamagedReplicaFindings(
@@ -26,21 +27,26 @@ record DamagedReplicaFindings(List<DamagedReplica> damaged) {
                 .map(one -> one.partition() + " on " + location(one))
                 .sorted()
                 .toList();
+        long replicaCount = damaged.stream()
+                .map(one -> Map.entry(one.partition(), one.brokerId()))
+                .distinct()
+                .count();
+        String lasting = damaged.stream()
+                .filter(DamagedReplica::isUnavailable)
+                .findFirst()
+                .map(one -> ", and no intact copy has been found: see " + explainCommand(one))
+                .orElse("");
         return locations.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Amount.present(locations.size(), "replica") + " damaged, and not repaired yet ("
-                        + Amount.some(locations) + ")");
+                : Optional.of(Amount.present(replicaCount, "replica") + " damaged, and not repaired yet ("
+                        + Amount.some(locations) + ")" + lasting);
     }
 
     List<Finding> ofPartition(TopicPartition partition, int leader) {
         return damaged.stream()
                 .filter(one -> one.partition().equals(partition))
                 .map(one -> one.brokerId() == leader
-                        ? new Finding(
-                                "is damaged at its leader, " + location(one)
-                                        + ", so consumers and new replicas wait there",
-                                START_PEERS + "; if none has these records, move the consumers to offset "
-                                        + one.endOffset())
+                        ? atLeader(one)
                         : new Finding("has a damaged replica on " + location(one), START_PEERS))
                 .toList();
     }
@@ -53,10 +59,27 @@ record DamagedReplicaFindings(List<DamagedReplica> damaged) {
                                 && read.committed().orElse(0) < one.endOffset()))
                 .map(one -> new Finding(
                         "has yet to pass damage in " + one.partition() + " on " + location(one),
-                        "lograft partition explain " + one.partition().topic() + " "
-                                + one.partition().partition(),
+                        explainCommand(one),
                         List.of(one.partition())))
                 .toList();
+    }
+
+    private static Finding atLeader(DamagedReplica one) {
+        String what = "is damaged at its leader, " + location(one);
+        return one.isUnavailable()
+                ? new Finding(
+                        what + ", and no intact copy has been found, so readers get an error there",
+                        START_PEERS + "; otherwise accept the loss: lograft partition give-up-range " + arguments(one)
+                                + " --offsets " + one.offset() + "-" + (one.endOffset() - 1))
+                : new Finding(what + ", so readers and new replicas wait there for the repair", START_PEERS);
+    }
+
+    private static String explainCommand(DamagedReplica one) {
+        return "lograft partition explain " + arguments(one);
+    }
+
+    private static String arguments(DamagedReplica one) {
+        return one.partition().topic() + " " + one.partition().partition();
     }
 
     private static String location(DamagedReplica one) {

@@ -23,12 +23,14 @@ import java.util.function.Supplier;
  * @param quorum empty if neither the leader nor the queried broker can describe it
  * @param since when each kind of problem began; brokers of version 0.1.0 do not report that
  * @param storage the brokers' remote storage status; empty if the queried broker's version has no remote storage
+ * @param refusingProducers the brokers that refuse new producers
  */
 public record HealthReport(
         ClusterDescription cluster,
         Optional<QuorumDescription> quorum,
         Map<Problem, Instant> since,
         Optional<StorageStatus> storage,
+        List<Integer> refusingProducers,
         List<Operations.DamagedReplica> damaged) {
 
     /** Collects the report. Throws {@link LograftException} if no broker responds. */
@@ -42,6 +44,7 @@ public record HealthReport(
                 quorum,
                 isHealthy ? Map.of() : tryQuery(admin.operations()::problems).orElse(Map.of()),
                 tryQuery(admin.storage()::statusOfBrokers),
+                tryQuery(admin.operations()::brokersRefusingProducers).orElse(List.of()),
                 DamagedReplicaFindings.fetch(admin).damaged());
     }
 
@@ -75,6 +78,10 @@ public record HealthReport(
 
     private List<String> withBrokerFindings(List<String> others, Instant now) {
         List<String> findings = new ArrayList<>(others);
+        if (!refusingProducers.isEmpty()) {
+            findings.add("new producers are refused by " + ClusterHealthDescriber.brokers(refusingProducers)
+                    + " (raise max.producer.states or the heap, or fix the client that the broker's log names)");
+        }
         new DamagedReplicaFindings(damaged).summary().ifPresent(findings::add);
         storage.ifPresent(status -> findings.addAll(RemoteStorageFindings.ofCluster(status, now)));
         return findings;

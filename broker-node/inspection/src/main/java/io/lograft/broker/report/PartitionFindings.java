@@ -64,14 +64,23 @@ final class PartitionFindings {
     private void addOffline() {
         List<Integer> candidates = Stream.concat(partition.isr().stream(), partition.eligible().stream())
                 .distinct()
+                .filter(id -> fencing.stream().noneMatch(broker -> broker.brokerId() == id && !broker.isFenced()))
                 .toList();
+        String election =
+                "lograft topic elect-leader " + topic.name() + " --partition " + partition.number() + " --unclean";
+        if (candidates.isEmpty()) {
+            findings.add(new Finding(
+                    "has no leader: no replica that can lead is known to have all acknowledged records",
+                    "look for a failed disk or a lost replica in the logs of its brokers; if a log does not open, stop its broker"
+                            + " and run lograft log repair; then accept a possible loss: " + election));
+            return;
+        }
         findings.add(new Finding(
                 "has no leader: neither reads nor writes are served until broker " + Amount.some(candidates)
                         + " is back, which " + (candidates.size() == 1 ? "has" : "have")
                         + " all acknowledged records",
                 "start " + (candidates.size() == 1 ? "it" : "one of them")
-                        + "; if that is impossible, accept the loss: lograft topic elect-leader " + topic.name()
-                        + " --partition " + partition.number() + " --unclean"));
+                        + "; if that is impossible, accept the loss: " + election));
     }
 
     private void addRefusal() {

@@ -87,6 +87,15 @@ class PartitionFindingsTest {
     }
 
     @Test
+    void brokersThatRunAreNotToBeStarted() {
+        for (List<Integer> isr : List.of(List.<Integer>of(), List.of(3))) {
+            assertThat(explained(partition(-1, isr)).getFirst())
+                    .contains("has no leader", "log repair", "--unclean")
+                    .doesNotContain("is back", "start");
+        }
+    }
+
+    @Test
     void refusedRecordsHaveTheirMissingReplicasAsReasons() {
         isThirdFenced = true;
         assertThat(explained(partition(1, List.of(1))))

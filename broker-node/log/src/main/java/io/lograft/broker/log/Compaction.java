@@ -10,6 +10,7 @@ import io.lograft.broker.log.compact.CompactionTransactionState;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.BatchRewriteSizeLimit;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
@@ -59,11 +60,13 @@ public final class Compaction {
      * The outcome of a compaction.
      *
      * @param isDone false if it was given up
+     * @param isErasure true if it only erased records, so that the log is no more compacted than before
      * @param cleanedTo up to where the log is compacted now
      * @param nextHorizonMs when the first tombstone that was kept may go
      */
     public record Result(
             boolean isDone,
+            boolean isErasure,
             long cleanedTo,
             long nextHorizonMs,
             long bytesRead,
@@ -84,6 +87,7 @@ public final class Compaction {
             PartitionFiles files,
             LogConfig config,
             List<Source> sources,
+            EpochHistory epochs,
             CompactionPolicy.Plan plan,
             CompactionTransactionState transactions,
             long nowMs) {
@@ -229,6 +233,7 @@ public final class Compaction {
         }
         return new Result(
                 !isAborted,
+                input.plan().isErasure(),
                 end,
                 cleaner.nextHorizonMs(),
                 bytesRead,
@@ -322,8 +327,13 @@ public final class Compaction {
     private void copy(SegmentView view, BatchCleaner cleaner, Writer writer) throws IOException {
         SegmentBatchScanner scanner = new SegmentBatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
         while (!isAborted && scanner.nextVerified()) {
+            LogReader.requireEpoch(input.epochs(), scanner.header(), view.log().path(), scanner.position());
             ByteBuffer bytes = scanner.bytes();
-            cleaner.clean(scanner.header(), bytes, writer);
+            if (input.plan().isErasure()) {
+                cleaner.erase(scanner.header(), bytes, input.plan().eraseBelow(), writer);
+            } else {
+                cleaner.clean(scanner.header(), bytes, writer);
+            }
             read(scanner.header().sizeBytes());
         }
         if (scanner.damage() != null) {

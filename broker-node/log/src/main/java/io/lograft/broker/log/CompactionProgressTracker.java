@@ -5,6 +5,7 @@ import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionSegmentInfo;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.io.FileDeletionTask;
+import io.lograft.broker.log.state.SourceLogState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,15 @@ final class CompactionProgressTracker {
     private long nextHorizonMs;
     private long truncationsBefore;
     private long markersGoneBelow;
+
+    /** The batches below this offset are compacted when they arrive. It is 0 again once the checkpoint says so. */
+    private long inheritedCleanedTo;
+
+    private long inheritedHorizonMs = Long.MAX_VALUE;
     /** Whether the renames of a compacted segment are not yet durable. */
     private boolean hasUnsyncedRenames;
+    /** Whether a repair has changed the log since the running compaction began. */
+    private boolean isOutdated;
 
     /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
     CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
@@ -34,7 +42,12 @@ final class CompactionProgressTracker {
         }
         List<CompactionSegmentInfo> shapes =
                 sealed.stream().map(Compaction::shapeOf).toList();
-        return Optional.of(CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
+        return Optional.of(CompactionPolicy.plan(
+                        shapes,
+                        stableEnd,
+                        Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
+                        cleanup.compaction(),
+                        nowMs)
                 .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
     }
 
@@ -48,7 +61,10 @@ final class CompactionProgressTracker {
         List<Segment> old = replacement.old();
         int first = segments.indexOf(old.getFirst());
         int end = first + old.size();
-        if (first < 0 || end >= segments.size() || !segments.subList(first, end).equals(old)) {
+        if (isOutdated
+                || first < 0
+                || end >= segments.size()
+                || !segments.subList(first, end).equals(old)) {
             return false;
         }
         // The checkpoint has to record the loss of tombstones before the swap removes them.
@@ -68,20 +84,66 @@ final class CompactionProgressTracker {
     /** A compaction begins, at this count of truncations. */
     void begin(long truncations) {
         truncationsBefore = truncations;
+        isOutdated = false;
+    }
+
+    /** Prepares for a repair, after which the log has this checkpoint. A running compaction no longer counts. */
+    void beginRepair(CompactionCheckpoint next) throws IOException {
+        isOutdated = true;
+        inheritedCleanedTo = 0;
+        syncRenames();
+        store(next);
     }
 
     /** A compaction has finished; where the log was truncated meanwhile it may have to be done again. */
     void compacted(Compaction.Result result, long truncations) throws IOException {
+        if (isOutdated) {
+            return;
+        }
+        storeProgress(truncations == truncationsBefore ? result.cleanedTo() : 0, result.nextHorizonMs());
+    }
+
+    private void storeProgress(long cleanedTo, long horizonMs) throws IOException {
         if (checkpoint.equals(CompactionCheckpoint.NOTHING)) {
             // The checkpoint comes first, because a horizon without one is taken for damage.
             files.writeCompaction(checkpoint);
         }
-        if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
-            files.writeTombstoneHorizon(result.nextHorizonMs());
-            nextHorizonMs = result.nextHorizonMs();
+        if (horizonMs != nextHorizonMs || checkpoint.cleanedTo() == 0) {
+            files.writeTombstoneHorizon(horizonMs);
+            nextHorizonMs = horizonMs;
         }
-        long cleanedTo = result.cleanedTo();
-        store(checkpoint.cleanedTo(truncations == truncationsBefore ? cleanedTo : 0));
+        store(checkpoint.cleanedTo(cleanedTo));
+    }
+
+    /**
+     * Takes over how far the source of the next batches is compacted. Only an empty log can gain by that: records that it
+     * already has may be superseded by those that come.
+     */
+    void inherit(SourceLogState source, long firstOffset, long endOffset) {
+        if (firstOffset == endOffset) {
+            inheritedCleanedTo = source.cleanedTo() > endOffset ? source.cleanedTo() : 0;
+            inheritedHorizonMs = source.tombstoneHorizonMs();
+        } else if (endOffset < inheritedCleanedTo) {
+            inheritedCleanedTo = Math.clamp(source.cleanedTo(), endOffset, inheritedCleanedTo);
+            inheritedHorizonMs = Math.min(inheritedHorizonMs, source.tombstoneHorizonMs());
+        }
+    }
+
+    boolean isInheritedComplete(long flushedOffset) {
+        return inheritedCleanedTo > 0 && inheritedCleanedTo <= flushedOffset;
+    }
+
+    /** Stores the inherited progress once all of its batches are durable. */
+    void storeInherited(long flushedOffset) throws IOException {
+        if (isInheritedComplete(flushedOffset)) {
+            storeProgress(
+                    Math.max(checkpoint.cleanedTo(), inheritedCleanedTo), Math.min(nextHorizonMs, inheritedHorizonMs));
+            inheritedCleanedTo = 0;
+        }
+    }
+
+    long nextHorizonMs() {
+        return nextHorizonMs;
     }
 
     CompactionCheckpoint checkpoint() {
@@ -117,6 +179,7 @@ final class CompactionProgressTracker {
      */
     void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
         syncRenames();
+        inheritedCleanedTo = Math.min(inheritedCleanedTo, endOffset);
         store(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
     }
 

@@ -6,7 +6,7 @@ import java.io.IOException;
  * Signals that a log file differs from what was written and flushed, so the replica must be repaired or refilled from
  * its peers.
  */
-public final class CorruptLogException extends IOException {
+public sealed class CorruptLogException extends IOException permits DamagedRangeException {
     private static final long serialVersionUID = 1L;
 
     private final String file;
@@ -22,7 +22,15 @@ public final class CorruptLogException extends IOException {
      * @param reason the kind of damage
      */
     public CorruptLogException(String file, long position, long offset, String reason) {
-        super(file + " is damaged at position " + position + ", offset " + offset + ": " + reason);
+        this(
+                file + " is damaged at position " + position + ", offset " + offset + ": " + reason,
+                file,
+                position,
+                offset);
+    }
+
+    CorruptLogException(String message, String file, long position, long offset) {
+        super(message);
         this.file = file;
         this.position = position;
         this.offset = offset;

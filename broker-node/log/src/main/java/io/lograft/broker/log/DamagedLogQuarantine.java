@@ -13,14 +13,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the damaged partition logs of one log directory, under names such as {@code orders-3.TOPICID-damaged}. These
- * logs are no longer in use: the partition is normally copied again from another replica. They are kept for an
- * operator, in case the other replicas never return.
+ * Keeps the partition logs of one log directory that are no longer in use, but may have records that the other replicas lack.
+ * A damaged log gets a name such as {@code orders-3.TOPICID-damaged}, and that of a removed replica ends in {@code -removed}.
  */
 public final class DamagedLogQuarantine {
     public static final String SUFFIX = "-damaged";
+    private static final String REMOVED_SUFFIX = "-removed";
 
-    private static final Pattern NAME = Pattern.compile(".+-(\\d{1,9})\\.([0-9a-f]{32})(\\.\\d+)?" + SUFFIX);
+    private static final Pattern NAME =
+            Pattern.compile(".+-(\\d{1,9})\\.([0-9a-f]{32})(\\.\\d+)?(" + SUFFIX + "|" + REMOVED_SUFFIX + ")");
+
+    /** Why a log is set aside. */
+    public enum Reason {
+        /** An empty log replaces it, and is refilled from the leader. */
+        DAMAGED,
+        /** The metadata no longer assigns the replica to this directory. */
+        REMOVED;
+
+        /** Returns the reason for a directory that {@link DamagedLogQuarantine#list} has named. */
+        public static Reason of(String directory) {
+            return directory.endsWith(SUFFIX) ? DAMAGED : REMOVED;
+        }
+    }
 
     private final FileStore store;
 
@@ -28,18 +42,25 @@ public final class DamagedLogQuarantine {
         this.store = store;
     }
 
-    /** Renames a log's directory, durably. One that was set aside before stays too, as it may have more records. */
-    void add(TopicPartition name, TopicId topic) throws IOException {
-        String rest = "-" + name.partition() + "." + topic;
-        String renamed = DirectoryNameTruncator.of(name.topic(), rest + SUFFIX);
-        for (int i = 1; store.exists(renamed); i++) {
-            renamed = DirectoryNameTruncator.of(name.topic(), rest + "." + i + SUFFIX);
-        }
-        store.rename(name.toString(), renamed);
-        store.syncDirectory("");
+    /** Renames a log's directory durably, and returns its new name. One that was set aside before stays too, as it may have more records. */
+    String add(TopicPartition name, TopicId topic, Reason reason) throws IOException {
+        return adopt(name.toString(), name, topic, reason);
     }
 
-    /** Returns the partition of each damaged log, by directory name. */
+    /** Sets the directory aside as a log of this partition, durably, and returns its new name. */
+    String adopt(String directory, TopicPartition name, TopicId topic, Reason reason) throws IOException {
+        String suffix = reason == Reason.DAMAGED ? SUFFIX : REMOVED_SUFFIX;
+        String rest = "-" + name.partition() + "." + topic;
+        String renamed = DirectoryNameTruncator.of(name.topic(), rest + suffix);
+        for (int i = 1; store.exists(renamed); i++) {
+            renamed = DirectoryNameTruncator.of(name.topic(), rest + "." + i + suffix);
+        }
+        store.rename(directory, renamed);
+        store.syncDirectory("");
+        return renamed;
+    }
+
+    /** Returns the partition of each log, by directory name. */
     public Map<String, PartitionId> list() throws IOException {
         Map<String, PartitionId> found = new TreeMap<>();
         for (String name : store.list("")) {
@@ -51,12 +72,8 @@ public final class DamagedLogQuarantine {
         return found;
     }
 
-    /** Passes a partition's damaged logs to {@link DeferredDirectoryDeleter} for deletion. */
-    public void markForDeletion(PartitionId id) throws IOException {
-        for (Map.Entry<String, PartitionId> log : list().entrySet()) {
-            if (log.getValue().equals(id)) {
-                new DeferredDirectoryDeleter(store).markForDeletion(log.getKey(), log.getKey(), "");
-            }
-        }
+    /** Passes one of the listed logs to {@link DeferredDirectoryDeleter} for deletion. */
+    public void markForDeletion(String directory) throws IOException {
+        new DeferredDirectoryDeleter(store).markForDeletion(directory, directory, "");
     }
 }

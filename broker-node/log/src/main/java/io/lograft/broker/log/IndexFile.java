@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -176,6 +177,48 @@ final class IndexFile {
                 throw new CorruptLogException(file.path(), (long) entry * entryBytes, -1, "the index ends early");
             }
             return bytes.flip();
+        }
+
+        /** Copies the entries from this one on into memory, so that they outlast a rebuild of the index. */
+        View copyFrom(int first) throws IOException {
+            int from = Math.clamp(first, 0, writtenCount);
+            ByteBuffer copy = ByteBuffer.allocate((count() - from) * entryBytes);
+            if (from < writtenCount) {
+                copy.put(new BadSectorReader(file)
+                        .bytesAt((long) from * entryBytes, (writtenCount - from) * entryBytes));
+            }
+            copy.put(pending, 0, pendingCount * entryBytes);
+            return new View(file, entryBytes, 0, copy.array(), count() - from);
+        }
+
+        /** Returns the batches that the entries of this offset index name. */
+        IntactBatchFinder.KnownBatches batches(long baseOffset) {
+            return (lastOffset, position) -> {
+                int entry = floorIfReadable(lastOffset - baseOffset);
+                return entry >= 0 && key(entry) == lastOffset - baseOffset && value(entry) == position;
+            };
+        }
+
+        /** Returns the last entry whose key is not above this one, or -1 if there is none or the file cannot be read. */
+        int floorIfReadable(long key) throws IOException {
+            try {
+                return floor(key);
+            } catch (IOException failed) {
+                if (failed instanceof CorruptLogException
+                        || DiskFault.unreadableFile(failed).isPresent()) {
+                    return -1;
+                }
+                throw failed;
+            }
+        }
+
+        /** Returns true if all entries can be read from the file. */
+        boolean isReadable() throws IOException {
+            BadSectorReader reader = new BadSectorReader(file);
+            int sizeBytes = writtenCount * entryBytes;
+            return sizeBytes == 0
+                    || (reader.read(ByteBuffer.allocate(sizeBytes), 0) == sizeBytes
+                            && reader.failure().isEmpty());
         }
 
         /** The last entry whose key is not above the one given, -1 if there is none. */

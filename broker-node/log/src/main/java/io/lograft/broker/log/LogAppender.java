@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
@@ -66,6 +67,9 @@ final class LogAppender {
     }
 
     AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
+        if (DamagePlaceholder.isAlone(batches)) {
+            return appendPlaceholder(batches, nowMs);
+        }
         List<BatchHeader> headers = new ArrayList<>();
         String damage = StoredBatchChecks.readAll(
                 batches, contents.active().nextOffset(), contents.epochs().lastEpoch(), headers);
@@ -97,6 +101,28 @@ final class LogAppender {
             left = left.subList(run.size(), left.size());
         }
         return AppendResult.Appended.of(headers, batches.remaining());
+    }
+
+    /** Appends a placeholder as a segment of its own, which then has room for the records that may still fill it. */
+    private AppendResult appendPlaceholder(ByteBuffer batch, long nowMs) throws IOException {
+        BatchHeader header = BatchHeader.read(batch, batch.position());
+        String damage = StoredBatchChecks.damageOf(
+                header,
+                batch.get(batch.position() + BatchHeader.MAGIC_POSITION),
+                contents.active().nextOffset(),
+                Math.max(0, contents.epochs().lastEpoch()));
+        if (damage != null) {
+            return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
+        }
+        if (!contents.active().isEmpty()) {
+            contents.roll();
+        }
+        contents.active().truncateFailedWrite();
+        contents.active().write(batch.duplicate(), nowMs);
+        contents.recordPlaceholder(header);
+        contents.roll();
+        contents.publish();
+        return AppendResult.Appended.of(List.of(header), batch.remaining());
     }
 
     /** Adds a copy of the batch to the tail cache, because the memory of a leader's message is reused. */

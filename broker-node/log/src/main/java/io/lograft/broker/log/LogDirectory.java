@@ -475,12 +475,14 @@ public final class LogDirectory implements AutoCloseable {
 
     /**
      * Removes a closed or abandoned log like {@link #deletePartition}, but hands its files to the
-     * {@link DamagedLogQuarantine} instead of deleting them.
+     * {@link DamagedLogQuarantine} instead of deleting them. Returns the new name of their directory.
      */
-    public void setAside(TopicPartition name, TopicId topicId) throws IOException {
+    public String setAside(TopicPartition name, TopicId topicId, DamagedLogQuarantine.Reason reason)
+            throws IOException {
         journals.keepFor(name.toString());
-        new DamagedLogQuarantine(store).add(name, topicId);
+        String renamed = new DamagedLogQuarantine(store).add(name, topicId, reason);
         forgetCheckpoints(name);
+        return renamed;
     }
 
     /**
@@ -492,6 +494,7 @@ public final class LogDirectory implements AutoCloseable {
         for (Map.Entry<String, PartitionId> log :
                 new DamagedLogQuarantine(store).list().entrySet()) {
             if (log.getValue().equals(new PartitionId(topicId, name.partition()))
+                    && DamagedLogQuarantine.Reason.of(log.getKey()) == DamagedLogQuarantine.Reason.DAMAGED
                     && new PartitionFiles(store, log.getKey())
                                     .readEpochs()
                                     .orElse(EpochHistory.EMPTY)

@@ -95,6 +95,11 @@ final class LogFlushTracker {
         return flushedOffset >= baseOffset && !link.hasMarkBelow(baseOffset);
     }
 
+    /** Returns true if this closed segment and its side files need no further flush, so that they may be replaced. */
+    boolean isSettled(Segment segment) {
+        return isDurableBelow(segment.nextOffset()) && !sealed.contains(segment);
+    }
+
     /** See {@link PartitionJournalLink#detach}. */
     void leaveJournal() throws IOException {
         link.detach();
@@ -304,10 +309,15 @@ final class LogFlushTracker {
     void truncatedTo(long endOffset) throws IOException {
         flushedOffset = Math.min(flushedOffset, endOffset);
         flushedSegment = null;
+        deleteSnapshotsAbove(endOffset);
+        closeUnforced();
+    }
+
+    /** Deletes the snapshots above this offset, including those that are not written yet. */
+    void deleteSnapshotsAbove(long endOffset) throws IOException {
         snapshots.removeIf(snapshot -> snapshot.offset() > endOffset);
         partials = null;
         partialBase = -1;
-        closeUnforced();
         for (long offset : files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)) {
             if (offset > endOffset) {
                 files.store().delete(files.path(offset, PartitionFiles.SNAPSHOT_SUFFIX));
@@ -329,7 +339,7 @@ final class LogFlushTracker {
             }
         }
         if (!files.store().exists(path)
-                || ProducerSnapshotCodec.decode(AtomicFileIo.read(files.store(), path))
+                || ProducerSnapshotCodec.decode(AtomicFileIo.readOrEmpty(files.store(), path))
                         .isEmpty()) {
             return false;
         }

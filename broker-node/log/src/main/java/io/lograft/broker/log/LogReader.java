@@ -2,7 +2,10 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.cache.CachedBatchRange;
 import io.lograft.broker.log.cache.SegmentReadCache;
+import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
@@ -22,8 +25,8 @@ final class LogReader {
     private static final int READ_ATTEMPTS = 5;
 
     /**
-     * Under one version of a file, an offset always has the same batch. Compaction and a restart make other files, and
-     * a patch writes the bytes that were there before the damage. So the cache never has to be cleared.
+     * Under one version of a file, an offset always has the same batch. Compaction, a repair and a restart make
+     * other files. So the cache never has to be cleared.
      */
     private record FileVersion(LogFile file, long truncations) {}
 
@@ -130,6 +133,7 @@ final class LogReader {
             long end,
             SegmentReadCache.Loan memory)
             throws IOException {
+        requireNoKnownDamage(view, offset);
         SegmentView segment = view.segment(view.segmentOf(offset));
         SegmentBatchScanner first = segment.seek(offset);
         int firstBytes = first.header().sizeBytes();
@@ -144,6 +148,38 @@ final class LogReader {
         int wanted = (int) Math.min(Math.max(limit.bytesMax(), firstBytes), segment.sizeBytes() - first.position());
         return Optional.of(
                 memory.load(origin, wanted, target -> readVerified(view, segment.log(), first, target, end)));
+    }
+
+    static void requireNoKnownDamage(LogView view, long offset) throws DamagedRangeException {
+        if (!view.damage().isEmpty()) {
+            for (DamagedRange range : view.damage().from(view.logStartOffset())) {
+                if (range.contains(offset)) {
+                    throw new DamagedRangeException(view, range, "");
+                }
+            }
+        }
+    }
+
+    /** Returns how far from this offset the outcomes of transactions are known, which is at most {@code end}. */
+    static long decidedEnd(LogView view, long offset, long end) throws DamagedRangeException {
+        long decidedEnd = end;
+        for (ProducerStateGap gap : view.damage().gaps()) {
+            if (offset < gap.doubtfulFrom()) {
+                decidedEnd = Math.min(decidedEnd, gap.doubtfulFrom());
+            } else if (offset >= view.logStartOffset()
+                    && offset < Math.min(end, gap.range().endOffset())) {
+                requireNoKnownDamage(view, offset);
+                DamagedRange range = view.damage().from(view.logStartOffset()).stream()
+                        .filter(gap.range()::overlaps)
+                        .findFirst()
+                        .orElse(gap.range());
+                throw new DamagedRangeException(
+                        view,
+                        range,
+                        ", so the outcome of transactions from offset " + gap.doubtfulFrom() + " on is unknown");
+            }
+        }
+        return decidedEnd;
     }
 
     /** Fills the buffer from the scanner's batch on, and verifies the whole batches in it that lie below the end. */
@@ -162,24 +198,25 @@ final class LogReader {
             throw new CorruptLogException(file.path(), position, first.baseOffset(), damage);
         }
         // The batches before any damage are served, and the reader's next read reports it.
-        requireEpoch(view, headers.getFirst(), file.path(), position);
-        List<BatchHeader> intact =
-                headers.stream().takeWhile(header -> hasItsEpoch(view, header)).toList();
+        requireEpoch(view.epochs(), headers.getFirst(), file.path(), position);
+        List<BatchHeader> intact = headers.stream()
+                .takeWhile(header -> hasItsEpoch(view.epochs(), header))
+                .toList();
         bytes.limit(StoredBatchChecks.sizeBytes(intact));
         return new CachedBatchRange(first.baseOffset(), intact.getLast().nextOffset(), bytes);
     }
 
-    static void requireEpoch(LogView view, BatchHeader header, String path, long position) throws CorruptLogException {
-        if (!hasItsEpoch(view, header)) {
-            String reason = "leader epoch " + header.leaderEpoch() + ", not "
-                    + view.epochs().epochAt(header.lastOffset());
+    static void requireEpoch(EpochHistory epochs, BatchHeader header, String path, long position)
+            throws CorruptLogException {
+        if (!hasItsEpoch(epochs, header)) {
+            String reason = "leader epoch " + header.leaderEpoch() + ", not " + epochs.epochAt(header.lastOffset());
             throw new CorruptLogException(path, position, header.baseOffset(), reason);
         }
     }
 
     /** The format's checksum does not cover the leader epoch, but the history of epochs has the expected value. */
-    private static boolean hasItsEpoch(LogView view, BatchHeader header) {
-        int known = view.epochs().epochAt(header.lastOffset());
+    private static boolean hasItsEpoch(EpochHistory epochs, BatchHeader header) {
+        int known = epochs.epochAt(header.lastOffset());
         return known < 0 || known == header.leaderEpoch();
     }
 }

@@ -1,6 +1,11 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.IntactBatchFinder.Boundary;
+import io.lograft.broker.log.IntactBatchFinder.KnownBatches;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.KnownDamage;
+import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
@@ -24,8 +29,8 @@ import java.util.Set;
  * shutdown, recovery verifies all batches from the last snapshot below the recovery point, truncates an incomplete last
  * write, and fsyncs the rest. Runs once per log, on any thread.
  *
- * <p>Damage to data that was already flushed or committed is corruption, not an incomplete write. The replica then
- * counts as lost, and must be copied again from the leader. This applies to:
+ * <p>Damage to data that was already flushed or committed is corruption, not an incomplete write. It becomes a
+ * damaged range of the opened log; see {@link LogDamage}. This applies to:
  *
  * <ul>
  *   <li>offsets below the recovery point or the known high watermark;
@@ -33,6 +38,9 @@ import java.util.Set;
  *   <li>a closed segment with a producer snapshot at its end, because that snapshot proves a flush (see
  *       {@link LogFlushTracker}).
  * </ul>
+ *
+ * <p>A log does not open if damage hides where it ends, or where a leader epoch begins. Its replica then counts as lost,
+ * and must not lead (P6).
  */
 final class LogRecovery {
 
@@ -88,7 +96,17 @@ final class LogRecovery {
             EpochHistory writtenEpochs,
             ProducerStates producers,
             PartitionFiles.Metadata metadata,
-            boolean hasTruncationPoint) {}
+            boolean hasTruncationPoint,
+            KnownDamage damage) {}
+
+    /** How the loading of a segment has ended. */
+    private enum Loaded {
+        COMPLETE,
+        /** An incomplete write was cut off, so the later segments must be deleted. */
+        TRUNCATED,
+        /** A missing segment was recreated as an empty file, so this segment has another end and must be loaded again. */
+        SUCCESSOR_CREATED
+    }
 
     private final PartitionFiles files;
     private final LogConfig config;
@@ -97,6 +115,8 @@ final class LogRecovery {
     private final OptionalLong truncationPoint;
     private final List<Segment> segments = new ArrayList<>();
     private final ProducerSnapshotFiles snapshots;
+    /** The damage that was known before; empty if its file is damaged itself. */
+    private final Optional<KnownDamage> storedDamage;
     /** Segments whose indexes were rebuilt. */
     private final Set<Segment> rebuilt = new HashSet<>();
     /** The rebuilt segments that are closed, each with the epoch of its last batch. */
@@ -114,6 +134,7 @@ final class LogRecovery {
         this.truncationPoint = files.readTruncationPoint();
         this.checkpoints = truncationPoint.isPresent() ? checkpoints.below(truncationPoint.getAsLong()) : checkpoints;
         this.snapshots = ProducerSnapshotFiles.list(files);
+        this.storedDamage = files.readDamage();
     }
 
     /** The log in a directory that was just made, with an empty segment at offset 0. */
@@ -127,7 +148,8 @@ final class LogRecovery {
                 EpochHistory.EMPTY,
                 new ProducerStates(),
                 metadata,
-                hasTruncationPoint);
+                hasTruncationPoint,
+                KnownDamage.NONE);
     }
 
     static Opened open(PartitionFiles files, LogConfig config, Checkpoints checkpoints, long nowMs) throws IOException {
@@ -146,27 +168,8 @@ final class LogRecovery {
     }
 
     private Opened run(PartitionFiles.Metadata metadata) throws IOException {
-        List<Long> bases = files.offsets(PartitionFiles.LOG_SUFFIX);
-        if (bases.isEmpty()) {
-            long start = truncationPoint.orElse(Math.max(checkpoints.logStartOffset(), 0));
-            segments.add(Segment.create(files, start));
-            isChanged = true;
-        }
-        // After any other stop the first segment may have been deleted as the log start moved on.
-        if (checkpoints.isClean()
-                && checkpoints.logStartOffset() >= 0
-                && segmentsBegin(bases) > checkpoints.logStartOffset()) {
-            String path = files.path(segmentsBegin(bases), PartitionFiles.LOG_SUFFIX);
-            throw new CorruptLogException(path, 0, checkpoints.logStartOffset(), "the segments before it are missing");
-        }
-        for (int i = 0; i < bases.size(); i++) {
-            segments.add(Segment.open(files, bases.get(i)));
-            long nextBase = i + 1 < bases.size() ? bases.get(i + 1) : -1;
-            if (!load(segments.getLast(), nextBase)) {
-                dropAfter(bases, i);
-                break;
-            }
-        }
+        recreateFirstSegments();
+        loadSegments();
         long end = segments.getLast().nextOffset();
         long kept = checkpoints.keptEnd();
         if (end < kept) {
@@ -197,34 +200,88 @@ final class LogRecovery {
         return open(files, config, checkpoints, nowMs);
     }
 
-    private long segmentsBegin(List<Long> bases) {
-        return bases.isEmpty() ? segments.getFirst().baseOffset() : bases.getFirst();
+    /** Recreates missing first segments as empty files. After an unclean shutdown, retention may have deleted them. */
+    private void recreateFirstSegments() throws IOException {
+        if (!checkpoints.isClean() || checkpoints.logStartOffset() < 0) {
+            return;
+        }
+        List<Long> bases = files.offsets(PartitionFiles.LOG_SUFFIX);
+        long first = bases.isEmpty() ? cleanEnd().orElse(0) : bases.getFirst();
+        while (first > checkpoints.logStartOffset()) {
+            first = baseBefore(first).orElse(checkpoints.logStartOffset());
+            recreateSegment(first);
+        }
     }
 
-    /** Loads a segment. Returns false if it was truncated, so that the later segments must be deleted. */
-    private boolean load(Segment segment, long nextBase) throws IOException {
-        boolean isTrusted = checkpoints.isClean() || (nextBase >= 0 && nextBase <= checkpoints.trustedEnd());
-        if (isTrusted && restore(segment, nextBase)) {
-            requireEnd(segment, nextBase, null);
-            return true;
+    /** Returns the base offset of the segment that ended at this offset, if a summary tells it. */
+    private Optional<Long> baseBefore(long offset) throws IOException {
+        return snapshots.summaryAt(offset).map(SegmentSummary::baseOffset).filter(base -> base >= 0 && base < offset);
+    }
+
+    /** Returns the log end, if the files of a clean shutdown agree on it and on its leader epoch. */
+    private OptionalLong cleanEnd() throws IOException {
+        Optional<SegmentSummary> last = checkpoints.isClean() ? snapshots.lastSummary() : Optional.empty();
+        boolean isConfirmed = last.isPresent()
+                && last.get().nextOffset() == checkpoints.keptEnd()
+                && files.readEpochs().orElse(EpochHistory.EMPTY).lastEpoch()
+                        == last.get().lastEpoch();
+        return isConfirmed ? OptionalLong.of(last.get().nextOffset()) : OptionalLong.empty();
+    }
+
+    private Loaded recreateSegment(long baseOffset) throws IOException {
+        Segment.createFirst(files, baseOffset).close();
+        files.store().syncDirectory(files.directory());
+        return Loaded.SUCCESSOR_CREATED;
+    }
+
+    private void loadSegments() throws IOException {
+        List<Long> bases = files.offsets(PartitionFiles.LOG_SUFFIX);
+        if (bases.isEmpty()) {
+            segments.add(Segment.create(files, truncationPoint.orElse(Math.max(checkpoints.logStartOffset(), 0))));
+            isChanged = true;
         }
-        String damage = scan(segment, nextBase, isTrusted);
-        boolean endsRight = nextBase < 0 || segment.nextOffset() == nextBase;
-        if (endsRight && damage == null) {
-            if (nextBase >= 0 && rebuilt.contains(segment) && lastEpoch.isPresent()) {
-                unsummarized.put(segment, lastEpoch.getAsInt());
+        while (segments.size() < bases.size()) {
+            int index = segments.size();
+            segments.add(Segment.open(files, bases.get(index)));
+            switch (load(segments.getLast(), index + 1 < bases.size() ? bases.get(index + 1) : -1)) {
+                case COMPLETE -> {}
+                case TRUNCATED -> {
+                    dropAfter(bases, index);
+                    return;
+                }
+                case SUCCESSOR_CREATED -> {
+                    segments.getLast().indexes().seal();
+                    segments.removeLast().close();
+                    bases = files.offsets(PartitionFiles.LOG_SUFFIX);
+                }
             }
-            return true;
         }
-        boolean wasFlushed = isTrusted
-                || segment.nextOffset() < checkpoints.keptEnd()
-                || (nextBase >= 0 && hasProofOfFlush(nextBase));
-        if (wasFlushed) {
-            requireEnd(segment, nextBase, damage);
+    }
+
+    /** Loads a segment. The next one begins at {@code nextBase}, which is -1 for the last segment. */
+    private Loaded load(Segment segment, long nextBase) throws IOException {
+        boolean isTrusted = checkpoints.isClean() || (nextBase >= 0 && nextBase <= checkpoints.trustedEnd());
+        boolean hadDamage = storedDamage.orElse(KnownDamage.NONE).ranges().stream()
+                .anyMatch(range ->
+                        range.endOffset() > segment.baseOffset() && (nextBase < 0 || range.startOffset() < nextBase));
+        if (isTrusted
+                && !hadDamage
+                && restore(segment, nextBase)
+                && (nextBase < 0 ? segment.nextOffset() >= checkpoints.keptEnd() : segment.nextOffset() == nextBase)) {
+            return Loaded.COMPLETE;
         }
-        segment.truncateTrailingBytes();
-        isChanged = true;
-        return false;
+        Optional<SegmentSummary> begin = isTrusted || hadDamage
+                ? Optional.empty()
+                : snapshots.newestSummary(segment.baseOffset(), checkpoints.trustedEnd());
+        Loaded loaded = scan(segment, beginScan(segment, nextBase, begin), nextBase, isTrusted);
+        if (loaded == Loaded.COMPLETE
+                && nextBase >= 0
+                && rebuilt.contains(segment)
+                && segment.damage().isEmpty()
+                && lastEpoch.isPresent()) {
+            unsummarized.put(segment, lastEpoch.getAsInt());
+        }
+        return loaded;
     }
 
     /**
@@ -278,51 +335,116 @@ final class LogRecovery {
                 && snapshots.producersAt(offset).isPresent();
     }
 
-    private void requireEnd(Segment segment, long nextBase, String damage) throws CorruptLogException {
-        boolean fits = damage == null && (nextBase < 0 || segment.nextOffset() == nextBase);
-        if (!fits) {
-            throw new CorruptLogException(
-                    segment.log().path(),
-                    segment.sizeBytes(),
-                    segment.nextOffset(),
-                    damage != null ? damage : "the next segment begins at offset " + nextBase);
-        }
-    }
-
-    /**
-     * Reads and verifies the batches behind the last snapshot below the recovery point, all of them where there is
-     * none, and rebuilds the indexes from there. Returns the damage that stopped it, null if it came to the end.
-     */
-    private String scan(Segment segment, long nextBase, boolean isTrusted) throws IOException {
-        Optional<SegmentSummary> begin =
-                isTrusted ? Optional.empty() : snapshots.newestSummary(segment.baseOffset(), checkpoints.trustedEnd());
-        if (begin.isPresent() && segment.resumeBehind(begin.get())) {
-            lastEpoch = OptionalInt.of(begin.get().lastEpoch());
-            String damage = scanOn(segment);
-            boolean isWhole = damage == null && (nextBase < 0 || segment.nextOffset() == nextBase);
-            if (isWhole || segment.nextOffset() > begin.get().nextOffset()) {
-                return damage;
+    /** Prepares a scan behind the given summary if that fits the files, and otherwise from the segment's start. */
+    private SegmentWalker beginScan(Segment segment, long nextBase, Optional<SegmentSummary> begin) throws IOException {
+        Boundary end = new Boundary(segment.log().sizeBytes(), nextBase < 0 ? Long.MAX_VALUE : nextBase);
+        KnownBatches known = (lastOffset, position) -> lastOffset + 1 == checkpoints.keptEnd();
+        if (begin.isPresent()) {
+            SegmentSummary summary = begin.get();
+            known = known.or(segment.indexes()
+                    .offsets()
+                    .copyFrom(summary.entries().offsets())
+                    .batches(segment.baseOffset()));
+            if (segment.resumeBehind(summary) && continuesBehind(segment, end)) {
+                lastEpoch = OptionalInt.of(summary.lastEpoch());
+                return new SegmentWalker(
+                        segment.log(),
+                        new Boundary(summary.sizeBytes(), summary.nextOffset()),
+                        end,
+                        known,
+                        EpochHistory.EMPTY);
             }
-            // Where not one batch follows, the summary may be of a time before a compaction.
         }
+        known = known.or(segment.indexes().offsets().copyFrom(0).batches(segment.baseOffset()));
         segment.reset();
         rebuilt.add(segment);
-        return scanOn(segment);
+        return new SegmentWalker(segment.log(), new Boundary(0, segment.baseOffset()), end, known, EpochHistory.EMPTY);
     }
 
-    private String scanOn(Segment segment) throws IOException {
-        SegmentBatchScanner scanner = new SegmentBatchScanner(
-                segment.log(), segment.sizeBytes(), segment.log().sizeBytes(), segment.nextOffset());
-        while (scanner.nextVerified()) {
-            BatchHeader batch = scanner.header();
-            if (segment.isEmpty()) {
-                segment.firstAppendAt(Math.min(nowMs, Math.max(0, batch.maxTimestampMs())));
-            }
-            segment.recordBatch(batch, config.indexIntervalBytes());
-            segment.indexes().spill();
-            lastEpoch = OptionalInt.of(batch.leaderEpoch());
+    /** Returns true if the loaded batches are followed by the end or by an intact batch. A summary from before a compaction fails this. */
+    private static boolean continuesBehind(Segment segment, Boundary end) throws IOException {
+        if (segment.sizeBytes() == end.position()) {
+            return end.offset() == Long.MAX_VALUE || end.offset() == segment.nextOffset();
         }
-        return scanner.damage();
+        return hasAnotherBatch(segment);
+    }
+
+    private static boolean hasAnotherBatch(Segment segment) throws IOException {
+        SegmentBatchScanner next = new BadSectorReader(segment.log())
+                .scanner(segment.sizeBytes(), segment.log().sizeBytes(), segment.nextOffset());
+        return next.nextHeader() && next.hasValidChecksum();
+    }
+
+    /** Verifies the walker's batches, and rebuilds the segment's indexes from them. */
+    private Loaded scan(Segment segment, SegmentWalker walker, long nextBase, boolean isTrusted) throws IOException {
+        while (walker.next()) {
+            if (!walker.isAtDamage()) {
+                recordBatch(segment, walker.header());
+                continue;
+            }
+            SegmentDamage damage = walker.damage();
+            if (damage.placeholderEpoch().isEmpty()) {
+                boolean wasFlushed = isTrusted
+                        || segment.nextOffset() < checkpoints.keptEnd()
+                        || (nextBase >= 0 && hasProofOfFlush(nextBase));
+                if (!wasFlushed && walker.readFailure().isEmpty()) {
+                    truncateTrailingBytes(segment);
+                    return Loaded.TRUNCATED;
+                }
+                if (walker.nextOffset() == Long.MAX_VALUE) {
+                    return endWithDamage(segment, walker);
+                }
+                Optional<Long> missing = baseBefore(nextBase)
+                        .filter(base -> walker.nextOffset() == nextBase
+                                && base > segment.baseOffset()
+                                && base >= segment.nextOffset());
+                if (missing.isPresent()) {
+                    return recreateSegment(missing.get());
+                }
+            }
+            segment.recordDamage(damage);
+            lastEpoch = damage.placeholderEpoch();
+        }
+        if (segment.sizeBytes() < segment.log().sizeBytes()) {
+            if (hasAnotherBatch(segment)) {
+                throw new CorruptLogException(
+                        segment.log().path(),
+                        segment.sizeBytes(),
+                        segment.nextOffset(),
+                        "the next segment begins at offset " + nextBase);
+            }
+            truncateTrailingBytes(segment);
+        }
+        boolean lacksKnownEnd =
+                nextBase < 0 && segment.nextOffset() < cleanEnd().orElse(0);
+        return lacksKnownEnd ? recreateSegment(checkpoints.keptEnd()) : Loaded.COMPLETE;
+    }
+
+    private void recordBatch(Segment segment, BatchHeader batch) throws IOException {
+        if (segment.isEmpty()) {
+            segment.firstAppendAt(Math.min(nowMs, Math.max(0, batch.maxTimestampMs())));
+        }
+        segment.recordBatch(batch, config.indexIntervalBytes());
+        segment.indexes().spill();
+        lastEpoch = OptionalInt.of(batch.leaderEpoch());
+    }
+
+    /** Handles damage at the end of the last segment. If the log end is certain all the same, a new segment records it. */
+    private Loaded endWithDamage(Segment segment, SegmentWalker walker) throws IOException {
+        long end = checkpoints.keptEnd();
+        if (segment.nextOffset() < end && (cleanEnd().isPresent() || walker.isAtLastBatch(end))) {
+            return recreateSegment(end);
+        }
+        if (segment.nextOffset() == end && cleanEnd().isPresent()) {
+            truncateTrailingBytes(segment);
+            return Loaded.COMPLETE;
+        }
+        throw walker.readFailure().orElseGet(() -> walker.damage().exception(segment.log()));
+    }
+
+    private void truncateTrailingBytes(Segment segment) throws IOException {
+        segment.truncateTrailingBytes();
+        isChanged = true;
     }
 
     /** Deletes the segments after the one at this index, the newest first. */
@@ -357,26 +479,46 @@ final class LogRecovery {
         long trustedTo = checkpoints.isClean() ? end : Math.min(checkpoints.recoveryPoint(), end);
         Optional<EpochHistory> written = files.readEpochs();
         Optional<EpochHistory> trusted = written.map(history -> history.truncatedTo(trustedTo));
-        if (trusted.isPresent() && lastEpochBelow(trustedTo) != trusted.get().lastEpoch()) {
+        if (trusted.isPresent() && !agreesWithBatches(trusted.get(), trustedTo)) {
             trusted = Optional.empty();
         }
         long start = Math.min(startOf(trusted), end);
-        EpochHistory epochs = trusted.isPresent()
-                ? LeaderEpochReplay.replayEpochs(segments, trusted.get(), trustedTo, end)
-                : LeaderEpochReplay.replayEpochs(
-                        segments, EpochHistory.EMPTY, segments.getFirst().baseOffset(), end);
-        epochs = epochs.startingAt(start, end);
         EpochHistory inFile = written.orElse(EpochHistory.EMPTY);
+        EpochHistory epochs = trusted.isPresent()
+                ? LeaderEpochReplay.replayEpochs(segments, trusted.get(), inFile, trustedTo, end)
+                : LeaderEpochReplay.replayEpochs(
+                        segments,
+                        EpochHistory.EMPTY,
+                        inFile,
+                        segments.getFirst().baseOffset(),
+                        end);
+        epochs = epochs.startingAt(start, end);
+
         if (!checkpoints.isClean() && !epochs.equals(inFile)) {
             files.writeEpochs(epochs);
             inFile = epochs;
         }
-        ProducerStates producers = new ProducerStateRecovery(files, segments, snapshots, config.producerBudget(), nowMs)
-                .run(checkpoints.highWatermark());
+        ProducerStateRecovery producerRecovery =
+                new ProducerStateRecovery(files, segments, snapshots, config.producerBudget(), nowMs);
+        ProducerStates producers = producerRecovery.run(checkpoints.highWatermark());
+        KnownDamage damage = storeDamage(producerRecovery.gaps(), start, end);
         summarizeRebuilt();
         snapshots.deleteOutdated(start, trustedTo, segments);
         long recorded = Math.min(Math.min(start, checkpoints.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));
-        return new Opened(segments, start, recorded, epochs, inFile, producers, metadata, truncationPoint.isPresent());
+        return new Opened(
+                segments, start, recorded, epochs, inFile, producers, metadata, truncationPoint.isPresent(), damage);
+    }
+
+    /** Records the damage, before any snapshot is written that lacks its batches. */
+    private KnownDamage storeDamage(List<ProducerStateGap> gaps, long start, long end) throws IOException {
+        // Without the file, any snapshot may lack batches. A gap over all offsets causes a replay of the whole log.
+        KnownDamage before = storedDamage.orElse(
+                KnownDamage.NONE.withGaps(List.of(new ProducerStateGap(new DamagedRange(0, Long.MAX_VALUE), 0, true))));
+        KnownDamage damage = before.withGaps(gaps).updated(DamagedRangeTracker.rangesOf(segments), start, end);
+        if (!damage.equals(before)) {
+            files.writeDamage(damage);
+        }
+        return damage;
     }
 
     /** The log start, which the history of epochs knows as well: its first epoch begins nowhere below. */
@@ -387,14 +529,17 @@ final class LogRecovery {
                 .orElse(start);
     }
 
-    private int lastEpochBelow(long offset) throws IOException {
+    /** Returns false if the last batch below the offset does not have the last epoch of this history. */
+    private boolean agreesWithBatches(EpochHistory history, long offset) throws IOException {
         if (offset <= segments.getFirst().baseOffset()) {
-            return -1;
+            return history.lastEpoch() == -1;
         }
         if (offset == segments.getLast().nextOffset() && lastEpoch.isPresent()) {
-            return lastEpoch.getAsInt();
+            return history.lastEpoch() == lastEpoch.getAsInt();
         }
-        SegmentView segment = LeaderEpochReplay.viewOf(segments, offset - 1);
-        return segment.seek(offset - 1).header().leaderEpoch();
+        SegmentWalker last = LeaderEpochReplay.viewOf(segments, offset - 1)
+                .walk(offset - 1, EpochHistory.EMPTY)
+                .seek(offset - 1);
+        return last.isAtDamage() || history.lastEpoch() == last.header().leaderEpoch();
     }
 }

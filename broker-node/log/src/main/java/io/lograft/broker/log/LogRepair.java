@@ -1,13 +1,14 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Truncates a corrupt log before its damage, so that a broker can open it again. The affected segments are first saved
+ * Cuts off the doubtful end of a corrupt log, so that a broker can open it again. The affected segments are first saved
  * in the {@link TruncatedLogArchive}. An interrupted repair can be repeated.
  */
 public final class LogRepair {
@@ -16,8 +17,9 @@ public final class LogRepair {
      *
      * @param damage why the log could not be opened
      * @param keptIn where the truncated segments were saved; empty if nothing had to be truncated
+     * @param damagedRanges the damage before the log end, which the broker will try to fill from other copies
      */
-    public record Repaired(String damage, long logEndOffset, List<String> keptIn) {}
+    public record Repaired(String damage, long logEndOffset, List<String> keptIn, List<DamagedRange> damagedRanges) {}
 
     private LogRepair() {}
 
@@ -33,17 +35,18 @@ public final class LogRepair {
         long end = Long.MAX_VALUE;
         while (true) {
             try {
-                List<Segment> segments = LogRecovery.open(
-                                files,
-                                LogConfig.DEFAULTS,
-                                replay.addTo(checkpoints).cutAt(end),
-                                nowMs)
-                        .segments();
+                LogRecovery.Opened opened = LogRecovery.open(
+                        files, LogConfig.DEFAULTS, replay.addTo(checkpoints).cutAt(end), nowMs);
+                List<Segment> segments = opened.segments();
                 for (Segment segment : segments) {
                     segment.close();
                 }
                 replay.finish();
-                return new Repaired(damage, segments.getLast().nextOffset(), keptIn);
+                return new Repaired(
+                        damage,
+                        segments.getLast().nextOffset(),
+                        keptIn,
+                        opened.damage().from(opened.logStartOffset()));
             } catch (CorruptLogException found) {
                 // A lower end makes the recovery read more, so it may find earlier damage.
                 if (found.offset() >= end) {

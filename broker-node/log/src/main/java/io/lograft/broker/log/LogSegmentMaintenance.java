@@ -3,10 +3,13 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionTransactionState;
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.FileDeletionTask;
+import io.lograft.broker.log.state.SourceLogState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -15,6 +18,9 @@ import java.util.function.LongSupplier;
  * documents the operations. Owned by the partition loop.
  */
 final class LogSegmentMaintenance {
+
+    /** Keeps the answer to a follower small. Beyond this, a copy expires its producers by their append times alone. */
+    private static final int PRODUCERS_SENT_MAX = 500_000;
 
     private final PartitionLogState contents;
     private final CompactionProgressTracker compactions;
@@ -25,6 +31,9 @@ final class LogSegmentMaintenance {
     private LongSupplier markersNeededFrom = () -> Long.MAX_VALUE;
 
     private long compactingBelow;
+
+    /** The segment whose records below the log start are to be erased. It counts only while it is the first one. */
+    private Segment toErase;
 
     LogSegmentMaintenance(PartitionLogState contents, CompactionProgressTracker compactions) {
         this.contents = contents;
@@ -54,22 +63,31 @@ final class LogSegmentMaintenance {
         if (dropBelowStart() || hasExpired) {
             contents.publish();
         }
+        if (contents.appendTimes().isSaveDue(nowMs)) {
+            contents.appendTimes().save();
+        }
         boolean rolls = isRollDue(nowMs);
         if (rolls) {
             contents.roll();
             dropBelowStart();
             contents.publish();
         }
+        compactions.storeInherited(flushTracker.flushedOffset());
         return rolls;
     }
 
     private boolean isRollDue(long nowMs) {
         boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
-        return isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
+        return isSpent
+                || (toErase == contents.active() && !toErase.isEmpty())
+                || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
     }
 
     boolean blocksToTick(long nowMs) {
-        return blocksToStartAt(start.offset()) || isRollDue(nowMs);
+        return blocksToStartAt(start.offset())
+                || isRollDue(nowMs)
+                || contents.appendTimes().isSaveDue(nowMs)
+                || compactions.isInheritedComplete(flushTracker.flushedOffset());
     }
 
     boolean blocksToStartAt(long offset) {
@@ -87,17 +105,70 @@ final class LogSegmentMaintenance {
         return hasDropped;
     }
 
+    SourceLogState stateForCopy(long fromOffset, long timesFrom) {
+        long end = contents.active().nextOffset();
+        boolean tellsProducers = fromOffset < end
+                && !start.hasLostProducers()
+                && contents.damage().known().isEmpty()
+                && contents.producers().count() <= PRODUCERS_SENT_MAX;
+        return new SourceLogState(
+                contents.appendTimes().times().from(timesFrom),
+                tellsProducers ? end : 0,
+                tellsProducers ? contents.producers().appendTimesFrom(fromOffset) : Map.of(),
+                compactions.checkpoint().cleanedTo(),
+                compactions.nextHorizonMs());
+    }
+
+    void inherit(SourceLogState source) {
+        contents.appendTimes().inherit(source, contents.config());
+        compactions.inherit(
+                source,
+                contents.segments().getFirst().baseOffset(),
+                contents.active().nextOffset());
+    }
+
+    void requestErasure() {
+        toErase = contents.segments().getFirst();
+    }
+
     Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
-        return compactions.plan(
-                contents.sealed().views(),
-                Math.min(contents.producers().lastStableOffset(highWatermark), flushTracker.recoveryPoint()),
-                contents.config().cleanup(),
-                nowMs);
+        KnownDamage damage = contents.damage().known();
+        // Compaction must not pass damage: it would remove tombstones that the damaged records still need.
+        long intactEnd = damage.firstDoubtfulOffset();
+        if (damage.firstFilledGap().isPresent()) {
+            return Optional.empty();
+        }
+        long stableEnd = Math.min(contents.producers().lastStableOffset(highWatermark), flushTracker.recoveryPoint());
+        if (canEraseBelow(Math.min(stableEnd, intactEnd))) {
+            return Optional.of(CompactionPolicy.Plan.ofErasure(Compaction.shapeOf(toErase.view()), start.offset()));
+        }
+        return compactions
+                .plan(
+                        contents.sealed().views(),
+                        Math.min(stableEnd, intactEnd),
+                        contents.config().cleanup(),
+                        nowMs)
+                .filter(plan -> damage.isEmpty() || plan.end() > plan.dirtyFrom());
+    }
+
+    /** The log start must be durable, or a restart could bring it back into the erased records. */
+    private boolean canEraseBelow(long endOffset) {
+        return toErase == contents.segments().getFirst()
+                && toErase != contents.active()
+                && toErase.nextOffset() <= endOffset
+                && toErase.view().damage().isEmpty()
+                && start.offset() > toErase.baseOffset()
+                && start.recorded() >= start.offset();
     }
 
     Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Context context) {
         compactions.begin(contents.truncations());
-        compactingBelow = Math.max(compactingBelow, plan.end());
+        if (plan.isErasure()) {
+            // If this run fails, the next retention check requests another.
+            toErase = null;
+        } else {
+            compactingBelow = Math.max(compactingBelow, plan.end());
+        }
         var sources = Compaction.sources(contents.segments(), contents.sealed().views(), plan.end());
         CompactionTransactionState transactions = new CompactionTransactionState(
                 contents.view().aborted(contents.segments().getFirst().baseOffset(), plan.end()),
@@ -105,7 +176,8 @@ final class LogSegmentMaintenance {
                 compactions.checkpoint().tombstonesGoneBelow(),
                 markersNeededFrom.getAsLong());
         return new Compaction(
-                new Compaction.Input(files, contents.config(), sources, plan, transactions, nowMs), context);
+                new Compaction.Input(files, contents.config(), sources, contents.epochs(), plan, transactions, nowMs),
+                context);
     }
 
     void keepMarkersFrom(LongSupplier offset) {
@@ -133,7 +205,9 @@ final class LogSegmentMaintenance {
     }
 
     void compacted(Compaction.Result result) throws IOException {
-        compactions.compacted(result, contents.truncations());
+        if (!result.isErasure()) {
+            compactions.compacted(result, contents.truncations());
+        }
     }
 
     CompactionCheckpoint compactionCheckpoint() {
@@ -142,6 +216,10 @@ final class LogSegmentMaintenance {
 
     long compactionReach() {
         return Math.max(compactingBelow, compactions.checkpoint().cleanedTo());
+    }
+
+    void discard(FileDeletionTask task) {
+        discarded.add(task);
     }
 
     List<FileDeletionTask> takeDiscarded() {

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
@@ -32,12 +33,42 @@ final class LogTimestampSearch {
 
     /** The first record below the end and not below the log start with this timestamp or a later one. */
     static Optional<OffsetAndTime> find(LogView view, long timestampMs, long endOffsetExclusive) throws IOException {
-        return new LogTimestampSearch(view, endOffsetExclusive).first(timestampMs);
+        LogTimestampSearch search = new LogTimestampSearch(view, endOffsetExclusive);
+        Optional<OffsetAndTime> found;
+        try {
+            found = search.first(timestampMs);
+        } catch (CorruptLogException damage) {
+            LogReader.requireNoKnownDamage(view, damage.offset());
+            throw damage;
+        }
+        search.requireNoDamageBefore(found.map(OffsetAndTime::offset).orElse(search.end));
+        return found;
     }
 
     /** The record with the greatest timestamp below the end and not below the log start, the first of them. */
     static Optional<OffsetAndTime> findGreatest(LogView view, long endOffsetExclusive) throws IOException {
-        return new LogTimestampSearch(view, endOffsetExclusive).greatest();
+        LogTimestampSearch search = new LogTimestampSearch(view, endOffsetExclusive);
+        search.requireNoDamageBefore(search.end);
+        try {
+            return search.greatest();
+        } catch (CorruptLogException damage) {
+            LogReader.requireNoKnownDamage(view, damage.offset());
+            throw damage;
+        }
+    }
+
+    /**
+     * Fails if a damaged range may hold a better result, since the indexes may lack its timestamps. A range that no copy has
+     * is assumed to be no newer than the record after it, so that it does not block all later lookups.
+     */
+    private void requireNoDamageBefore(long offset) throws DamagedRangeException {
+        for (DamagedRange range : view.damage().from(start)) {
+            boolean isPassed = range.endOffset() < offset
+                    && view.damage().unavailableFrom(range.startOffset()).isPresent();
+            if (range.startOffset() < offset && !isPassed) {
+                throw new DamagedRangeException(view, range, ", and may have records of that time");
+            }
+        }
     }
 
     private List<SegmentView> segments() {

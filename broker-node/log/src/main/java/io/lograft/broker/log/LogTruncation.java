@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.TopicPartition;
@@ -49,17 +50,18 @@ final class LogTruncation {
         contents.hide(Math.min(start.offset(), end), end, kept);
         flushTracker.truncatedTo(end);
         deleteAfter(kept);
-        contents.active().truncateTo(end, contents.config().indexIntervalBytes());
+        contents.active().truncateTo(end, contents.config().indexIntervalBytes(), contents.epochs());
         flushTracker.forget(contents.active());
         start.moveTo(Math.min(start.offset(), end));
         // The states that are replaced must not crowd out those of the replay.
         contents.budgeted().close();
-        ProducerStates producers = ProducerStateRebuilder.statesAt(
+        ProducerStateRebuilder replay = ProducerStateRebuilder.before(
                 files, contents.segments(), contents.config().producerBudget(), end, nowMs);
+        replay.advanceTo(end);
+        ProducerStates producers = replay.producers();
         producers.takeEndedTransactions(contents.producers(), end);
         contents.replaceHistory(contents.epochs().truncatedTo(end), producers);
-        contents.segmentsChanged();
-        contents.publish();
+        contents.damageChanged(contents.damage().known().withGaps(replay.gaps()));
         isUnfinished = false;
         return end;
     }
@@ -75,8 +77,7 @@ final class LogTruncation {
         flushTracker.startedOver(offset);
         start.startedOver(offset);
         contents.replaceHistory(EpochHistory.EMPTY, ProducerStates.of(known));
-        contents.segmentsChanged();
-        contents.publish();
+        contents.damageChanged(KnownDamage.NONE);
         isUnfinished = false;
     }
 

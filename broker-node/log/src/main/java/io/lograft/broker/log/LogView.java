@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.RemoteOffsetRange;
@@ -27,7 +28,8 @@ record LogView(
         LogTailCache.View tail,
         EpochHistory epochs,
         FlushMode flushMode,
-        RemoteOffsetRange remote) {
+        RemoteOffsetRange remote,
+        KnownDamage damage) {
 
     /** The segments that are not written to any more, ascending, their size, and if any has aborts. */
     record Sealed(List<SegmentView> views, long sizeBytes, boolean hasAborts) {
@@ -61,7 +63,8 @@ record LogView(
                 LogTailCache.View.EMPTY,
                 epochs.truncatedTo(endOffset),
                 flushMode,
-                remote);
+                remote,
+                damage);
     }
 
     int segmentCount() {

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFullException;
@@ -24,6 +25,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -47,6 +50,9 @@ record PartitionFiles(FileStore store, String directory) {
     /** Added to the names of the first segment of a log that starts within a batch, before it takes its place. */
     static final String FIRST_SUFFIX = ".first";
 
+    /** Added to the names of a segment that a repair writes. Every version deletes such a leftover. */
+    static final String REBUILT_SUFFIX = ".rebuilt.tmp";
+
     private static final String SWAP_SUFFIX = ".swap";
     /** Suffix of the file that says at which offset the log is starting over. */
     private static final String START_OVER_SUFFIX = ".start-over";
@@ -61,6 +67,7 @@ record PartitionFiles(FileStore store, String directory) {
     private static final String METADATA = "partition.metadata";
     private static final String EPOCHS = "leader-epoch-checkpoint";
     private static final String TRUNCATION_POINT = "truncation-point";
+    private static final String DAMAGE = "damaged-ranges";
     private static final String LOST_PRODUCERS = "lost-producers";
 
     /** The content of {@code partition.metadata}. */
@@ -84,6 +91,12 @@ record PartitionFiles(FileStore store, String directory) {
             }
         }
         return offsets;
+    }
+
+    /** Returns the offset with which the name of the file at this path begins. */
+    static OptionalLong offsetOf(String path) {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        return name.length() > OFFSET_DIGITS ? parseOffset(name.substring(0, OFFSET_DIGITS)) : OptionalLong.empty();
     }
 
     private static OptionalLong parseOffset(String digits) {
@@ -269,7 +282,9 @@ record PartitionFiles(FileStore store, String directory) {
             return Optional.of(AbortIndex.EMPTY);
         }
         String path = path(baseOffset, ABORTS_SUFFIX);
-        return store.exists(path) ? AbortIndex.decode(AtomicFileIo.read(store, path), expected) : Optional.empty();
+        return store.exists(path)
+                ? AbortIndex.decode(AtomicFileIo.readOrEmpty(store, path), expected)
+                : Optional.empty();
     }
 
     /** Needs no fsync: {@link ProducerStateRecovery} notices a file that is lost or torn, and makes it again. */
@@ -305,7 +320,7 @@ record PartitionFiles(FileStore store, String directory) {
     Optional<CompactionCheckpoint> readCompaction() throws IOException {
         String path = directory + "/" + COMPACTION;
         if (store.exists(path)) {
-            return CompactionCheckpoint.decode(AtomicFileIo.read(store, path));
+            return CompactionCheckpoint.decode(AtomicFileIo.readOrEmpty(store, path));
         }
         boolean wasCompacted = store.exists(directory + "/" + TOMBSTONE_HORIZON);
         return wasCompacted ? Optional.empty() : Optional.of(CompactionCheckpoint.NOTHING);
@@ -372,6 +387,17 @@ record PartitionFiles(FileStore store, String directory) {
         }
     }
 
+    /** Returns what stands in the place of the topic id in {@code partition.metadata}, even if the file is damaged. */
+    Optional<String> readUnverifiedTopicId() throws IOException {
+        String path = directory + "/" + METADATA;
+        String text = store.exists(path) ? new String(AtomicFileIo.read(store, path), StandardCharsets.ISO_8859_1) : "";
+        return Pattern.compile("[0-9a-f]{32}")
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .findFirst();
+    }
+
     void writeMetadata(Metadata metadata) throws IOException {
         AtomicFileIo.replace(store, directory + "/" + METADATA, content(metadata));
     }
@@ -428,5 +454,31 @@ record PartitionFiles(FileStore store, String directory) {
 
     void deleteTruncationPoint() throws IOException {
         store.delete(directory + "/" + TRUNCATION_POINT);
+    }
+
+    /** Reads what is known about the log's damage. Returns empty if that file is damaged itself. */
+    Optional<KnownDamage> readDamage() throws IOException {
+        String path = directory + "/" + DAMAGE;
+        return store.exists(path)
+                ? CheckpointFile.read(store, path).flatMap(KnownDamage::parse)
+                : Optional.of(KnownDamage.NONE);
+    }
+
+    /** Stores the damage durably. If a gap cannot be stored, the log must not be used any more, even if the disk is only full. */
+    void writeDamage(KnownDamage damage) throws IOException {
+        String path = directory + "/" + DAMAGE;
+        try {
+            if (damage.isEmpty()) {
+                store.delete(path);
+                store.syncDirectory(directory);
+            } else {
+                CheckpointFile.replace(store, path, damage.lines());
+            }
+        } catch (DiskFullException full) {
+            // A range without a gap is merely found again, and an outdated entry costs only a scan.
+            if (!damage.gaps().isEmpty()) {
+                throw new IOException(path + ": no room to record the damage", full);
+            }
+        }
     }
 }

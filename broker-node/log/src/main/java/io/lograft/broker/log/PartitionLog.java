@@ -9,13 +9,16 @@ import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.broker.log.retention.OverdueRecordSearch;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheckResult;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.model.EpochStart;
 import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
@@ -51,6 +54,7 @@ public final class PartitionLog {
     private final LogAppender appender;
     private final LogTruncation truncation;
     private final LogSegmentMaintenance maintenance;
+    private final LogDamage damage;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
@@ -63,6 +67,7 @@ public final class PartitionLog {
         this.appender = new LogAppender(name, contents);
         this.truncation = new LogTruncation(name, contents, compactions);
         this.maintenance = new LogSegmentMaintenance(contents, compactions);
+        this.damage = new LogDamage(name, topicId, contents, compactions, maintenance);
     }
 
     /** Returns the topic name and partition number. Any thread. */
@@ -137,7 +142,7 @@ public final class PartitionLog {
      * {@link ProducerStates#check(BatchHeader, SentSequences, long)}.
      */
     public SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
-        return contents.producers().check(header, sent, fromOffset);
+        return contents.damage().checkSequence(contents.producers(), header, sent, fromOffset);
     }
 
     /** Records the sequences sent beside the batch appended last, which the log itself does not hold. */
@@ -220,7 +225,8 @@ public final class PartitionLog {
             long offset, LogReadSizeLimit limit, long endOffsetExclusive, SegmentReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(contents::view, view -> {
-            LogReadResult read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
+            LogReadResult read =
+                    LogReader.read(view, offset, limit, LogReader.decidedEnd(view, offset, endOffsetExclusive), memory);
             long end = read instanceof LogReadResult.Batches batches ? batches.nextOffset() : offset;
             return new ReadCommittedResult(read, view.aborted(offset, end));
         });
@@ -312,29 +318,11 @@ public final class PartitionLog {
         return contents.view().segmentInfos();
     }
 
-    // ---- scrubbing
+    // ---- damage
 
-    /** Any thread. Verifies about so many bytes of one segment's file, from an offset or the log start on. */
-    public SegmentVerificationResult verify(long offset, int bytesMax) throws IOException {
-        return LogReader.consistently(contents::view, view -> SegmentVerificationResult.of(view, offset, bytesMax));
-    }
-
-    /** Returns the offset at which reading can continue after this damaged one. Any thread. */
-    public long readableAfter(long damagedOffset) {
-        return NextReadableOffsetFinder.after(contents.view(), damagedOffset);
-    }
-
-    /**
-     * Plans a repair with another replica's batches. Returns empty unless the batch at this offset is damaged and they
-     * fit exactly. Any thread.
-     */
-    public Optional<SegmentRepairPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
-        return LogReader.consistently(contents::view, view -> SegmentRepairPatch.plan(view, offset, offered));
-    }
-
-    /** Writes a patch, without an fsync. False if its segment has changed or left since it was planned. */
-    public boolean patch(SegmentRepairPatch patch) throws IOException {
-        return patch.writeTo(contents.view());
+    /** Returns the operations that find and repair damaged ranges. Any thread. */
+    public LogDamage damage() {
+        return damage;
     }
 
     // ---- truncating
@@ -425,7 +413,51 @@ public final class PartitionLog {
 
     /** The segments, the oldest first and the one that is written to last. */
     public List<SegmentRetentionInfo> retained() {
-        return contents.segments().stream().map(Segment::retained).toList();
+        return contents.segments().stream()
+                .map(segment -> contents.appendTimes().retained(segment, contents.epochs()))
+                .toList();
+    }
+
+    /** Gives this time to the records appended since the last call. Call it about once a second, with a trusted time. */
+    public void updateAppendTimes(long nowMs) {
+        contents.appendTimes().update(contents.segments(), contents.epochs(), contents.config(), nowMs);
+    }
+
+    public AppendTimes appendTimes() {
+        return contents.appendTimes().times();
+    }
+
+    /** Returns {@code segment.ms}. */
+    public long segmentMs() {
+        return contents.config().segmentAge().toMillis();
+    }
+
+    /**
+     * Returns the state that a replica inherits if it copies this log from an offset on.
+     *
+     * @param timesFrom the first offset whose append time the replica lacks
+     */
+    public SourceLogState stateForCopy(long fromOffset, long timesFrom) {
+        return maintenance.stateForCopy(fromOffset, timesFrom);
+    }
+
+    /** Takes the state of the log that the next batches come from. A new leader passes {@link SourceLogState#UNKNOWN}. */
+    public void inherit(SourceLogState source) {
+        maintenance.inherit(source);
+    }
+
+    /**
+     * Returns the offset after the expired batches of a range, or 0 if its first record is not overdue. The range may begin
+     * below the log start. Any thread that may block.
+     */
+    public long findOverdue(OverdueRecordSearch.Rules rules, long fromOffset, long endOffset) throws IOException {
+        return LogReader.consistently(
+                contents::view, view -> OverdueRecordScanner.scan(view, rules, fromOffset, endOffset));
+    }
+
+    /** Has the next compaction erase the first segment's records below the log start, whatever the cleanup policy is. */
+    public void requestErasure() {
+        maintenance.requestErasure();
     }
 
     /**
@@ -443,7 +475,7 @@ public final class PartitionLog {
         return maintenance.takeDiscarded();
     }
 
-    /** How much there is to compact below the last stable offset; nothing where the topic is not compacted. */
+    /** How much there is to compact below the last stable offset; nothing if the topic is not compacted and no erasure is due. */
     public Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
         return maintenance.compactionPlan(highWatermark, nowMs);
     }
@@ -590,6 +622,7 @@ public final class PartitionLog {
         round.run();
         Check.that(completeFlush(round), name + ": the last flush did not count");
         contents.active().files().force();
+        contents.appendTimes().save();
         flushTracker.leaveJournal();
         flushTracker.closed(
                 contents.segments(), contents.producers(), contents.epochs().lastEpoch());

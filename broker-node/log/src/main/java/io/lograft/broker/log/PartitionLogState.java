@@ -1,7 +1,10 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.KnownDamage;
+import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.model.FlushMode;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The mutable state of an open {@link PartitionLog}: its segments, leader epochs and producers. Appending, truncation
@@ -22,6 +26,8 @@ final class PartitionLogState {
     private final LogStartOffsetTracker start;
     private final LogFlushTracker flushTracker;
     private final LogTailCache tail;
+    private final DamagedRangeTracker damage;
+    private final AppendTimeTracker appendTimes;
     private LogConfig config;
     private LogView.Sealed sealed;
     private ProducerStateLimiter limiter;
@@ -39,7 +45,9 @@ final class PartitionLogState {
         this.segments = new ArrayList<>(opened.segments());
         this.start = new LogStartOffsetTracker(files, opened, config.producerBudget());
         this.epochs = opened.epochs();
+        this.damage = new DamagedRangeTracker(files, opened.damage());
         this.tail = new LogTailCache(config.tail());
+        this.appendTimes = new AppendTimeTracker(files);
         this.flushTracker =
                 new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened.writtenEpochs());
         this.limiter = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
@@ -69,6 +77,10 @@ final class PartitionLogState {
         return tail;
     }
 
+    AppendTimeTracker appendTimes() {
+        return appendTimes;
+    }
+
     EpochHistory epochs() {
         return epochs;
     }
@@ -88,7 +100,7 @@ final class PartitionLogState {
         }
         SegmentView segment = LeaderEpochReplay.viewOf(segments, offset);
         boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
-        long end = isWithin ? segment.seek(offset).header().baseOffset() : Math.min(offset, active().nextOffset());
+        long end = isWithin ? segment.endBelow(offset) : Math.min(offset, active().nextOffset());
         long appendedMs = segments.stream()
                 .mapToLong(each -> each.retained().lastAppendMs())
                 .max()
@@ -131,10 +143,14 @@ final class PartitionLogState {
     void recordBatch(BatchHeader header, ByteBuffer batches, int position, long nowMs) {
         active().recordBatch(header, config.indexIntervalBytes());
         epochs = epochs.appended(header.leaderEpoch(), header.baseOffset());
+        long appendedMs = appendTimes.producerTimeOf(header, nowMs);
         if (header.isControl()) {
-            producers().controlAppended(batches, position, nowMs).ifPresent(active()::aborted);
+            producers().controlAppended(batches, position, appendedMs).ifPresent(active()::aborted);
         } else {
-            producers().appended(header, nowMs);
+            producers().appended(header, appendedMs);
+        }
+        if (appendTimes.source().hasExpiredProducerOf(header)) {
+            limiter.expireNow(header.producerId());
         }
         limiter.added(nowMs);
     }
@@ -152,7 +168,10 @@ final class PartitionLogState {
     void startWithin(Segment first, EpochHistory firstEpoch, BatchHeader batch, long nowMs) throws IOException {
         segments.set(0, first).close();
         epochs = firstEpoch;
-        producers().appended(batch, nowMs);
+        producers().appended(batch, appendTimes.producerTimeOf(batch, nowMs));
+        if (appendTimes.source().hasExpiredProducerOf(batch)) {
+            limiter.expireNow(batch.producerId());
+        }
         publish();
     }
 
@@ -174,7 +193,8 @@ final class PartitionLogState {
                 tail.view(),
                 epochs,
                 flushMode,
-                remote);
+                remote,
+                damage.known());
     }
 
     void publishRemote(RemoteOffsetRange committed) {
@@ -191,11 +211,39 @@ final class PartitionLogState {
 
     void segmentsChanged() {
         sealed = LogView.Sealed.of(segments);
+        updateDamage();
+    }
+
+    DamagedRangeTracker damage() {
+        return damage;
+    }
+
+    private void updateDamage() {
+        damage.change(
+                damage.known().updated(DamagedRangeTracker.rangesOf(segments), start.offset(), active().nextOffset()));
+    }
+
+    /** Takes what is known about damage, together with the segments' current ranges. Stores and publishes the result. */
+    void damageChanged(KnownDamage next) throws IOException {
+        damage.change(next);
+        segmentsChanged();
+        damage.store();
+        publish();
+    }
+
+    /** Accounts for a placeholder that was written at the end of the active segment. */
+    void recordPlaceholder(BatchHeader placeholder) throws IOException {
+        SegmentDamage copied = SegmentDamage.ofPlaceholder(placeholder, active().sizeBytes());
+        active().recordDamage(copied);
+        epochs = epochs.appended(placeholder.leaderEpoch(), placeholder.baseOffset());
+        tail.clear();
+        damageChanged(damage.known().withGaps(List.of(ProducerStateGap.pass(producers(), copied.range()))));
     }
 
     void startAt(long offset) {
         start.moveTo(offset);
         epochs = epochs.startingAt(offset, active().nextOffset());
+        updateDamage();
     }
 
     /** Sets the epochs and producers that are left after a truncation. */
@@ -207,5 +255,13 @@ final class PartitionLogState {
 
     void reconfigure(LogConfig newer) {
         config = newer;
+    }
+
+    /** Replaces the snapshot at the end of a closed and flushed segment, durably. */
+    void writeSnapshotAtEnd(Segment segment, List<ProducerStates.Entry> producers) throws IOException {
+        files.writeSnapshot(
+                segment.nextOffset(),
+                ProducerSnapshotCodec.encode(
+                        producers, Optional.of(segment.summary(epochs.epochAt(segment.nextOffset() - 1)))));
     }
 }

@@ -7,7 +7,6 @@ import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,7 @@ final class ProducerSnapshotFiles {
     /** The producers at this offset; empty if there is no snapshot that is whole. */
     Optional<List<ProducerStates.Entry>> producersAt(long offset) throws IOException {
         return offsets.contains(offset)
-                ? ProducerSnapshotCodec.decode(AtomicFileIo.read(files.store(), path(offset)))
+                ? ProducerSnapshotCodec.decode(AtomicFileIo.readOrEmpty(files.store(), path(offset)))
                 : Optional.empty();
     }
 
@@ -61,9 +60,9 @@ final class ProducerSnapshotFiles {
 
     private Optional<SegmentSummary> readSummary(long offset) throws IOException {
         try (LogFile file = files.store().open(path(offset), OpenMode.READ)) {
-            ByteBuffer bytes = ByteBuffer.allocate(SegmentSummary.SIZE_BYTES_MAX);
-            file.read(bytes, Math.max(0, file.sizeBytes() - SegmentSummary.SIZE_BYTES_MAX));
-            return SegmentSummary.decodeLast(bytes.flip()).filter(summary -> summary.nextOffset() == offset);
+            int size = (int) Math.min(file.sizeBytes(), SegmentSummary.SIZE_BYTES_MAX);
+            return SegmentSummary.decodeLast(new BadSectorReader(file).bytesAt(file.sizeBytes() - size, size))
+                    .filter(summary -> summary.nextOffset() == offset);
         }
     }
 
@@ -76,6 +75,11 @@ final class ProducerSnapshotFiles {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the summary in the newest snapshot, which a clean shutdown writes at the log end. */
+    Optional<SegmentSummary> lastSummary() throws IOException {
+        return offsets.isEmpty() ? Optional.empty() : summaryAt(offsets.last());
     }
 
     /** Deletes those above this offset; true if there were any. */

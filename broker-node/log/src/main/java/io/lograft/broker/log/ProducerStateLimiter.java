@@ -57,6 +57,11 @@ final class ProducerStateLimiter implements AutoCloseable {
         dropOverflow(nowMs);
     }
 
+    /** Forgets a producer that has expired in the log which this one copies. */
+    void expireNow(long producerId) {
+        forget(() -> states.expireNow(producerId));
+    }
+
     private void dropOverflow(long nowMs) {
         if (account.isOverflowing()) {
             forget(() -> states.expireUnnamed(nowMs - budget.idleMsMin()));

@@ -1,7 +1,9 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,18 +12,22 @@ import java.util.Optional;
 
 /**
  * Rebuilds a partition's producer states, and finds its aborted transactions, by replaying the log from a producer
- * snapshot. It reads transaction markers whole, and only the headers of other batches. Not thread-safe.
+ * snapshot. It passes over damaged ranges, and lists them as {@link #gaps}. Not thread-safe.
  */
 final class ProducerStateRebuilder {
     private final List<Segment> segments;
+    private final AppendTimes appendTimes;
     private final long nowMs;
     private final String name;
     private final ProducerStateBudget budget;
     private final ProducerStates producers = new ProducerStates();
+    private final List<ProducerStateGap> gaps = new ArrayList<>();
     private long offset;
 
-    private ProducerStateRebuilder(String name, List<Segment> segments, ProducerStateBudget budget, long nowMs) {
-        this.name = name;
+    private ProducerStateRebuilder(PartitionFiles files, List<Segment> segments, ProducerStateBudget budget, long nowMs)
+            throws IOException {
+        this.name = files.directory();
+        this.appendTimes = AppendTimeTracker.read(files);
         this.segments = segments;
         this.budget = budget;
         this.nowMs = nowMs;
@@ -40,7 +46,7 @@ final class ProducerStateRebuilder {
     static ProducerStateRebuilder before(
             PartitionFiles files, List<Segment> segments, ProducerStateBudget budget, long offset, long nowMs)
             throws IOException {
-        ProducerStateRebuilder replay = new ProducerStateRebuilder(files.directory(), segments, budget, nowMs);
+        ProducerStateRebuilder replay = new ProducerStateRebuilder(files, segments, budget, nowMs);
         ProducerSnapshotFiles snapshots = ProducerSnapshotFiles.list(files);
         long first = segments.getFirst().baseOffset();
         for (long at : snapshots.newestFirst(first, offset)) {
@@ -84,12 +90,15 @@ final class ProducerStateRebuilder {
     List<AbortedTransaction> advanceTo(long end) throws IOException {
         List<AbortedTransaction> aborts = new ArrayList<>();
         try (ProducerStateLimiter limiter = new ProducerStateLimiter(name, budget, producers)) {
-            LeaderEpochReplay.forEachBatch(segments, offset, end, (scanner, file) -> {
-                if (scanner.header().isControl()) {
-                    scanner.requireChecksum();
-                    producers.controlAppended(scanner.bytes(), 0, nowMs).ifPresent(aborts::add);
+            LeaderEpochReplay.forEachBatch(segments, offset, end, (walker, file) -> {
+                if (walker.isAtDamage()) {
+                    gaps.add(ProducerStateGap.pass(producers, walker.damage().range()));
+                } else if (walker.header().isControl()) {
+                    producers
+                            .controlAppended(walker.bytes(), 0, appendTimes.timeOf(walker.header(), nowMs))
+                            .ifPresent(aborts::add);
                 } else {
-                    producers.appended(scanner.header(), nowMs);
+                    producers.appended(walker.header(), appendTimes.timeOf(walker.header(), nowMs));
                 }
                 limiter.added(nowMs);
             });
@@ -104,5 +113,10 @@ final class ProducerStateRebuilder {
 
     ProducerStates producers() {
         return producers;
+    }
+
+    /** Returns the damaged ranges that this replay has passed so far. */
+    List<ProducerStateGap> gaps() {
+        return gaps;
     }
 }

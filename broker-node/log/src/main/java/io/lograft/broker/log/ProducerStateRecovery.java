@@ -1,12 +1,14 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,8 +26,9 @@ final class ProducerStateRecovery {
     private final ProducerSnapshotFiles snapshots;
     private final ProducerStateBudget budget;
     private final long nowMs;
-    /** The replay of the last gap, which the next segment's may continue; null before the first. */
-    private ProducerStateRebuilder gaps;
+    private final List<ProducerStateGap> gaps = new ArrayList<>();
+    /** The last replay for a segment's aborts, which the next segment's may continue; null before the first. */
+    private ProducerStateRebuilder older;
 
     ProducerStateRecovery(
             PartitionFiles files,
@@ -52,6 +55,7 @@ final class ProducerStateRecovery {
             }
         }
         newest.advanceTo(end).forEach(this::add);
+        gaps.addAll(newest.gaps());
         ProducerStates producers = newest.producers();
         if (highWatermark < replayedFrom && producers.hasTransactions()) {
             // A snapshot does not tell which transactions have ended above the high watermark.
@@ -77,23 +81,22 @@ final class ProducerStateRecovery {
                             .isPresent();
             return isPlain ? needed : segment.baseOffset();
         }
-        if (isCompactedSince(segment, summary.get())) {
-            return needed;
-        }
+
         boolean isOfSegment = summary.get().baseOffset() == segment.baseOffset();
         Optional<AbortIndex> index = isOfSegment
                 ? files.readAborts(segment.baseOffset(), summary.get().aborts())
                 : Optional.empty();
         index.ifPresent(segment::restoreAborts);
-        return index.isPresent() ? needed : segment.baseOffset();
+        return index.isPresent() || isCompactedSince(segment, summary.get()) ? needed : segment.baseOffset();
     }
 
     /**
      * Returns true if the segment was compacted after this summary. It then has no aborted records, nor have the
-     * segments before it.
+     * segments before it. The size of a damaged segment proves nothing.
      */
     private boolean isCompactedSince(Segment segment, SegmentSummary summary) {
         return segment != segments.getLast()
+                && segment.damage().isEmpty()
                 && summary.nextOffset() == segment.nextOffset()
                 && (summary.baseOffset() != segment.baseOffset() || summary.sizeBytes() != segment.sizeBytes());
     }
@@ -102,11 +105,17 @@ final class ProducerStateRecovery {
         if (from == end) {
             return;
         }
-        if (gaps == null || gaps.offset() != from) {
-            gaps = ProducerStateRebuilder.before(files, segments, budget, from, nowMs);
-            gaps.advanceTo(from);
+        if (older == null || older.offset() != from) {
+            older = ProducerStateRebuilder.before(files, segments, budget, from, nowMs);
+            older.advanceTo(from);
         }
-        gaps.advanceTo(end).forEach(segment::aborted);
+        older.advanceTo(end).forEach(segment::aborted);
+        gaps.addAll(older.gaps());
+    }
+
+    /** Returns the damaged ranges whose batches the result of {@link #run} lacks. */
+    List<ProducerStateGap> gaps() {
+        return gaps;
     }
 
     private void add(AbortedTransaction aborted) {

@@ -1,15 +1,21 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.IntactBatchFinder.Boundary;
+import io.lograft.broker.log.damage.DamagePlaceholder;
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One log segment: an append-only file of batches, with its {@link SegmentIndexes}. The transactions that its markers
@@ -30,6 +36,8 @@ final class Segment {
     private boolean hasRemains;
     private AbortIndex aborts = AbortIndex.EMPTY;
     private boolean areAbortsUnwritten;
+    /** The known damaged ranges, ascending. The list is immutable, because views share it. */
+    private List<SegmentDamage> damage = List.of();
 
     private Segment(SegmentFiles files) throws IOException {
         this.files = files;
@@ -111,6 +119,11 @@ final class Segment {
         firstAppendMs = ms;
     }
 
+    /** Caps the first append time, for a segment whose records the partition had before they were copied here. */
+    void notBegunAfter(long ms) {
+        firstAppendMs = Math.min(firstAppendMs, ms);
+    }
+
     /** Returns the properties that the retention policy needs. */
     SegmentRetentionInfo retained() {
         return new SegmentRetentionInfo(baseOffset, nextOffset, sizeBytes, maxTimestampMs(), lastAppendMs);
@@ -160,6 +173,32 @@ final class Segment {
         indexes.recordBatch(batch, sizeBytes, indexIntervalBytes);
         sizeBytes += batch.sizeBytes();
         nextOffset = batch.nextOffset();
+    }
+
+    /** Accounts for a damaged range at the end of the segment. */
+    void recordDamage(SegmentDamage found) {
+        addDamage(found);
+        indexes.indexNextBatch();
+        sizeBytes = Math.toIntExact(found.endPosition());
+        nextOffset = found.range().endOffset();
+    }
+
+    /** Notes damage among the batches that the segment already has. It replaces any known damage that it overlaps. */
+    void addDamage(SegmentDamage found) {
+        damage = Stream.concat(
+                        damage.stream().filter(known -> !known.range().overlaps(found.range())), Stream.of(found))
+                .sorted(Comparator.comparingLong(each -> each.range().startOffset()))
+                .toList();
+    }
+
+    List<SegmentDamage> damage() {
+        return damage;
+    }
+
+    /** Drops the aborts whose markers are at or above this offset, before they are computed again. */
+    void forgetAbortsFrom(long offset) {
+        aborts = aborts.below(offset);
+        areAbortsUnwritten = true;
     }
 
     /** Accounts for a marker in this segment that aborts a transaction. */
@@ -224,7 +263,7 @@ final class Segment {
     boolean resumeBehind(SegmentSummary summary) throws IOException {
         return summary.baseOffset() == baseOffset
                 && log.sizeBytes() >= summary.sizeBytes()
-                && indexes.cutBehind(summary)
+                && succeeds(() -> indexes.cutBehind(summary))
                 && take(summary);
     }
 
@@ -249,6 +288,7 @@ final class Segment {
     /** Forgets all contents and both indexes, in memory and in the index files; the log file stays as it is. */
     void reset() throws IOException {
         indexes.clear();
+        damage = List.of();
         firstAppendMs = -1;
         forget();
     }
@@ -260,15 +300,18 @@ final class Segment {
     }
 
     /** Cuts the log file to the batches that lie wholly below the offset and makes both indexes fit, durably. */
-    void truncateTo(long offset, int indexIntervalBytes) throws IOException {
-        int end = sizeBytes;
+    void truncateTo(long offset, int indexIntervalBytes, EpochHistory epochs) throws IOException {
+        Boundary end = new Boundary(sizeBytes, nextOffset);
         deleteAborts();
         aborts = aborts.below(offset);
         areAbortsUnwritten = aborts.count() > 0;
-        indexes.truncateTo(offset);
-        if (!resume(end, offset, indexIntervalBytes)) {
-            reset();
-            Check.that(resume(end, offset, indexIntervalBytes), log.path() + " cannot be read below " + offset);
+        boolean isResumed = damage.isEmpty()
+                && succeeds(() -> {
+                    indexes.truncateTo(offset);
+                    return resume(end.position(), offset, indexIntervalBytes);
+                });
+        if (!isResumed || nextOffset != offset) {
+            rescanBelow(offset, end, indexIntervalBytes, epochs);
         }
         truncateTrailingBytes();
         log.force();
@@ -279,18 +322,66 @@ final class Segment {
     }
 
     /**
+     * Rebuilds the state of a damaged segment up to an offset. Placeholders replace damage that reaches that offset, so that
+     * the log still ends there after a restart.
+     */
+    private void rescanBelow(long offset, Boundary end, int indexIntervalBytes, EpochHistory epochs)
+            throws IOException {
+        SegmentWalker walker = new SegmentWalker(
+                log,
+                new Boundary(0, baseOffset),
+                end,
+                indexes.offsets().copyFrom(0).batches(baseOffset),
+                epochs);
+        long firstMs = firstAppendMs;
+        reset();
+        firstAppendMs = firstMs;
+        while (walker.next()
+                && (walker.nextOffset() < offset || (walker.nextOffset() == offset && !walker.isAtDamage()))) {
+            if (walker.isAtDamage()) {
+                recordDamage(walker.damage());
+            } else {
+                recordBatch(walker.header(), indexIntervalBytes);
+                indexes.spillIfRoom();
+            }
+        }
+        while (nextOffset < offset) {
+            ByteBuffer placeholder = DamagePlaceholder.of(nextOffset, offset, epochs);
+            log.write(sizeBytes, placeholder.duplicate());
+            recordDamage(SegmentDamage.ofPlaceholder(BatchHeader.read(placeholder, 0), sizeBytes));
+        }
+    }
+
+    /**
      * Loads a sealed or cleanly closed segment from its index files, and reads only the headers that follow the last
      * index entry. False if the files do not fit each other: {@link #reset} and note each batch instead.
      */
     boolean loadIndexed(long nowMs, int indexIntervalBytes) throws IOException {
         long fileBytes = log.sizeBytes();
         if (fileBytes > Integer.MAX_VALUE
-                || !indexes.looksWhole()
-                || !resume(fileBytes, MAX_OFFSET, indexIntervalBytes)) {
+                || !succeeds(() -> indexes.looksWhole() && resume(fileBytes, MAX_OFFSET, indexIntervalBytes))) {
             return false;
         }
         firstAppendMs = firstTimestamp(nowMs);
         return true;
+    }
+
+    /** A use of the indexes that saves a scan of the segment. It returns false if the files do not fit each other. */
+    private interface Shortcut {
+        boolean take() throws IOException;
+    }
+
+    /** Takes a shortcut. It also fails if a file is cut or unreadable, which the scan can cope with. */
+    private static boolean succeeds(Shortcut shortcut) throws IOException {
+        try {
+            return shortcut.take();
+        } catch (IOException failed) {
+            if (failed instanceof CorruptLogException
+                    || DiskFault.unreadableFile(failed).isPresent()) {
+                return false;
+            }
+            throw failed;
+        }
     }
 
     /** Takes the state from the last index entries, and then notes the batches that follow, up to an offset. */
@@ -323,7 +414,7 @@ final class Segment {
 
     /** The first batch's own time, which stands for the time of its append after a restart. */
     private long firstTimestamp(long nowMs) throws IOException {
-        SegmentBatchScanner scanner = new SegmentBatchScanner(log, 0, sizeBytes, baseOffset);
+        SegmentBatchScanner scanner = new BadSectorReader(log).scanner(0, sizeBytes, baseOffset);
         if (!scanner.nextHeader()) {
             return -1;
         }
@@ -367,6 +458,7 @@ final class Segment {
                 indexes.times(),
                 maxTimestampMs(),
                 firstAppendMs,
-                aborts);
+                aborts,
+                damage);
     }
 }

@@ -30,8 +30,18 @@ final class SegmentBatchScanner {
      * @param expectedOffset offset of the first batch, -1 where it is not known
      */
     SegmentBatchScanner(LogFile file, long position, long endPosition, long expectedOffset) {
+        this(file, file::read, position, endPosition, expectedOffset);
+    }
+
+    /** Creates a scanner that reads the file through the given source. */
+    SegmentBatchScanner(
+            LogFile file,
+            BatchWalker.Source<IOException> source,
+            long position,
+            long endPosition,
+            long expectedOffset) {
         this.file = file;
-        this.walker = new BatchWalker<>(file::read, this::damageAt, position, endPosition, WINDOW_BYTES);
+        this.walker = new BatchWalker<>(source, this::damageAt, position, endPosition, WINDOW_BYTES);
         this.expectedOffset = expectedOffset;
     }
 
@@ -59,18 +69,6 @@ final class SegmentBatchScanner {
             }
         }
         return this;
-    }
-
-    /** Skips the batches that lie entirely below the offset, and returns the offset after the last of them. */
-    long endBelow(long offset) throws IOException {
-        long end = expectedOffset;
-        while (header == null || header.lastOffset() < offset) {
-            end = expectedOffset;
-            if (!nextHeader()) {
-                break;
-            }
-        }
-        return end;
     }
 
     private boolean next(boolean isVerified) throws IOException {
@@ -115,14 +113,12 @@ final class SegmentBatchScanner {
         }
     }
 
-    /**
-     * Verifies the current batch's checksum. Unlike {@link #requireChecksum}, it reads the batch in pieces, so that a
-     * damaged length field cannot cause a large allocation.
-     */
-    void requireChecksumInPieces() throws IOException {
-        if (!walker.hasValidChecksum(header)) {
-            throw new CorruptLogException(file.path(), position, header.baseOffset(), "the checksum does not match");
+    /** Verifies the current batch's checksum in pieces, so that a damaged length field cannot cause a large allocation. */
+    boolean hasValidChecksum() throws IOException {
+        if (header.sizeBytes() <= WINDOW_BYTES) {
+            return checksumDamage(header) == null;
         }
+        return walker.hasValidChecksum(header);
     }
 
     /** The batch found last. */

@@ -71,7 +71,10 @@ record SegmentFiles(PartitionFiles directory, long baseOffset, LogFile log, LogF
     /** Renames the files out of the log, by a suffix. They stay open for readers that still use them. */
     void discard(String suffix) throws IOException {
         for (LogFile file : all()) {
-            directory.store().rename(file.path(), file.path() + suffix);
+            // A file that was deleted by mistake must not fail a compaction halfway through its swap.
+            if (directory.store().exists(file.path())) {
+                directory.store().rename(file.path(), file.path() + suffix);
+            }
         }
     }
 

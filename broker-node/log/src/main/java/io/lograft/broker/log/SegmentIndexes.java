@@ -65,6 +65,11 @@ final class SegmentIndexes {
         unindexedBytes += batch.sizeBytes();
     }
 
+    /** Gives the next batch an entry, so that it can be found behind damage. */
+    void indexNextBatch() {
+        unindexedBytes = Integer.MAX_VALUE;
+    }
+
     private void noteTime(BatchHeader batch) {
         if (batch.maxTimestampMs() > maxTimestampMs) {
             maxTimestampMs = batch.maxTimestampMs();

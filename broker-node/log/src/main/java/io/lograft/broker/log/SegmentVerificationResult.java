@@ -1,45 +1,90 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.damage.DamagedRange;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 
-/**
- * The result of verifying a range of batches in one segment file.
- *
- * @param nextOffset the offset after the last intact batch
- * @param damage the damage that ended the verification, if any
- */
-public record SegmentVerificationResult(long nextOffset, int sizeBytes, Optional<CorruptLogException> damage) {
-    static SegmentVerificationResult of(LogView view, long fromOffset, int bytesMax) throws IOException {
-        long next = Math.max(fromOffset, view.logStartOffset());
-        if (next >= view.logEndOffset()) {
-            return new SegmentVerificationResult(next, 0, Optional.empty());
+/** The result of verifying a part of one segment file. {@link LogDamage#record} makes its damage known to the log. */
+public final class SegmentVerificationResult {
+    private final long truncations;
+    private final SegmentView segment;
+    private final List<SegmentDamage> damage = new ArrayList<>();
+    private long nextOffset;
+    private int sizeBytes;
+    private boolean isKnownDamageGone;
+
+    /** Verifies from the batch at this offset until {@code bytesMax} intact bytes are read, or the segment ends. */
+    SegmentVerificationResult(LogView view, long offset, int bytesMax) throws IOException {
+        truncations = view.truncations();
+        nextOffset = Math.max(offset, view.segment(0).baseOffset());
+        segment = view.segment(view.segmentOf(nextOffset));
+        if (nextOffset >= view.logEndOffset()) {
+            return;
         }
-        int index = view.segmentOf(next);
-        SegmentView segment = view.segment(index);
         // An old segment is to come from the disk, and not to push other pages out of the cache.
-        boolean isSealed = index < view.segmentCount() - 1;
-        if (isSealed && next == segment.baseOffset()) {
+        boolean isSealed = segment.baseOffset() < view.active().baseOffset();
+        if (isSealed && nextOffset == segment.baseOffset()) {
             segment.log().evict(segment.sizeBytes());
         }
-        int sizeBytes = 0;
-        try {
-            SegmentBatchScanner scanner = segment.seek(next);
-            while (next < Math.min(segment.nextOffset(), view.logEndOffset()) && sizeBytes < bytesMax) {
-                if (sizeBytes > 0 && !scanner.nextHeader()) {
-                    throw scanner.corruption();
-                }
-                scanner.requireChecksumInPieces();
-                LogReader.requireEpoch(view, scanner.header(), segment.log().path(), scanner.position());
-                next = scanner.nextOffset();
-                sizeBytes += scanner.header().sizeBytes();
+        SegmentWalker walker = segment.walk(nextOffset, view.epochs());
+        while (sizeBytes < bytesMax && nextOffset < view.logEndOffset() && walker.next()) {
+            if (walker.isAtDamage()) {
+                damage.add(walker.damage());
+            } else if (walker.nextOffset() > nextOffset) {
+                sizeBytes += walker.header().sizeBytes();
+                isKnownDamageGone |= !segment.damage().isEmpty()
+                        && segment.damageAt(walker.header().baseOffset()).isPresent();
             }
-            if (isSealed) {
-                segment.log().evict(scanner.nextPosition());
-            }
-            return new SegmentVerificationResult(next, sizeBytes, Optional.empty());
-        } catch (CorruptLogException damage) {
-            return new SegmentVerificationResult(next, sizeBytes, Optional.of(damage));
+            nextOffset = Math.max(nextOffset, walker.nextOffset());
         }
+        if (isSealed) {
+            segment.log().evict(walker.nextPosition());
+        }
+    }
+
+    /** Returns the offset after the last batch or damaged range that was verified. */
+    public long nextOffset() {
+        return nextOffset;
+    }
+
+    /** Returns the size of the intact batches. */
+    public int sizeBytes() {
+        return sizeBytes;
+    }
+
+    public List<DamagedRange> ranges() {
+        return damage.stream().map(SegmentDamage::range).toList();
+    }
+
+    /**
+     * Returns true if the segment should be rebuilt without another copy: an index is unreadable, damaged batches can be read
+     * again, or they are deleted already. Reads the indexes.
+     */
+    public boolean needsRebuild(long logStartOffset) throws IOException {
+        return isKnownDamageGone
+                || ranges().stream().anyMatch(range -> range.endOffset() <= logStartOffset)
+                || hasUnreadableIndex();
+    }
+
+    /** Returns true if this verification has reached the end of a segment whose index is cut or unreadable. */
+    public boolean endsSegmentWithUnreadableIndex() throws IOException {
+        return nextOffset == segment.nextOffset() && hasUnreadableIndex();
+    }
+
+    private boolean hasUnreadableIndex() throws IOException {
+        return !segment.offsets().isReadable() || !segment.times().isReadable();
+    }
+
+    List<SegmentDamage> damage() {
+        return damage;
+    }
+
+    SegmentView segment() {
+        return segment;
+    }
+
+    long truncations() {
+        return truncations;
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -84,12 +85,7 @@ public final class TruncatedLogArchive {
      * @throws DiskFullException if a copy would take more than half of the room that the disk has left
      */
     String keep(TopicPartition name, PartitionFiles.Metadata metadata, List<Part> parts) throws IOException {
-        PartitionFiles unfinished = new PartitionFiles(
-                store,
-                DirectoryNameTruncator.of(
-                        name.topic(),
-                        "-" + name.partition() + "." + metadata.topicId() + SUFFIX + LogDirectory.NEW_SUFFIX));
-        delete(unfinished.directory());
+        PartitionFiles unfinished = unfinished(name, metadata);
         try {
             store.createDirectory(unfinished.directory());
             unfinished.writeFirstMetadata(metadata);
@@ -110,6 +106,56 @@ public final class TruncatedLogArchive {
             delete(unfinished.directory());
             throw full;
         }
+    }
+
+    /** Keeps a segment that cannot be copied, if its file still exists and the file system has links. */
+    void keepLink(TopicPartition name, PartitionFiles.Metadata metadata, Segment segment) throws IOException {
+        PartitionFiles unfinished = unfinished(name, metadata);
+        store.createDirectory(unfinished.directory());
+        if (!store.link(segment.log().path(), unfinished.path(segment.baseOffset(), PartitionFiles.LOG_SUFFIX))) {
+            delete(unfinished.directory());
+            return;
+        }
+        unfinished.writeFirstMetadata(metadata);
+        store.syncDirectory(unfinished.directory());
+        adopt(unfinished.directory(), name, metadata.topicId());
+    }
+
+    /** See {@link LogDamage#setAsideSegments}. */
+    boolean setAsideLinks(TopicPartition name, PartitionFiles.Metadata metadata, List<Segment> segments)
+            throws IOException {
+        DamagedLogQuarantine quarantine = new DamagedLogQuarantine(store);
+        if (quarantine.list().containsValue(new PartitionId(metadata.topicId(), name.partition()))) {
+            return false;
+        }
+        PartitionFiles unfinished = unfinished(name, metadata);
+        try {
+            store.createDirectory(unfinished.directory());
+            boolean hasLinks = false;
+            for (Segment segment : segments) {
+                hasLinks |= store.link(
+                        segment.log().path(), unfinished.path(segment.baseOffset(), PartitionFiles.LOG_SUFFIX));
+            }
+            if (hasLinks) {
+                unfinished.writeFirstMetadata(metadata);
+                store.syncDirectory(unfinished.directory());
+                quarantine.adopt(unfinished.directory(), name, metadata.topicId(), DamagedLogQuarantine.Reason.DAMAGED);
+            } else {
+                delete(unfinished.directory());
+            }
+            return hasLinks;
+        } catch (DiskFullException full) {
+            delete(unfinished.directory());
+            return false;
+        }
+    }
+
+    /** Returns the directory in which an archive is written, after deleting any leftover of that name. */
+    private PartitionFiles unfinished(TopicPartition name, PartitionFiles.Metadata metadata) throws IOException {
+        String directory = DirectoryNameTruncator.of(
+                name.topic(), "-" + name.partition() + "." + metadata.topicId() + SUFFIX + LogDirectory.NEW_SUFFIX);
+        delete(directory);
+        return new PartitionFiles(store, directory);
     }
 
     private void copy(Part part, LogFile target) throws IOException {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.record.BatchHeader;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -158,13 +161,10 @@ final class CachedReadTest {
 
         store.flipBit(SEGMENT, 2 * sizeBytes - 2, 0);
         store.flipBit(SEGMENT, 4 * sizeBytes - 2, 0);
-        assertThat(harness.log.readableAfter(6)).isEqualTo(12);
-        assertThat(harness.log.readableAfter(18)).isEqualTo(24);
+        assertThat(Repairs.scrub(harness.log)).containsExactly(new DamagedRange(6, 12), new DamagedRange(18, 24));
 
         store.flipBit(SEGMENT, sizeBytes, 0);
-        assertThat(harness.log.readableAfter(6))
-                .as("no entry of the index follows")
-                .isEqualTo(24);
+        assertThat(Repairs.scrub(harness.log)).containsExactly(new DamagedRange(6, 12), new DamagedRange(18, 24));
     }
 
     @Test
@@ -174,7 +174,7 @@ final class CachedReadTest {
         store.flipBit(SEGMENT, sound.length - 2, 0);
 
         assertThat(read(log, 0, ALL)).isEqualTo(sound);
-        assertThat(log.verify(0, ALL).damage()).isPresent();
+        assertThat(log.damage().verify(0, ALL).ranges()).hasSize(1);
         repair(log, sound);
 
         assertThat(read(log, 0, ALL)).isEqualTo(sound).isEqualTo(uncached(log, 0, ALL));
@@ -224,8 +224,9 @@ final class CachedReadTest {
     }
 
     private static void repair(PartitionLog log, byte[] sound) throws IOException {
-        ByteBuffer second = ByteBuffer.wrap(sound).slice(sound.length / 2, sound.length / 2);
-        assertThat(log.patch(log.planPatch(1, second).orElseThrow())).isTrue();
+        Repairs.scrub(log);
+        Repairs.fill(log, offset -> new RepairBatches(ByteBuffer.wrap(sound), Long.MAX_VALUE, Optional.empty()));
+        assertThat(log.damage().ranges()).isEmpty();
     }
 
     private static PartitionLog logOf(FaultyFileStore disk, String... values) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -127,7 +128,7 @@ final class LogJournalTest {
     }
 
     @Test
-    void aChangedBitInAnyButTheLastBlockLosesOnlyTheLogsThatLackItsBatches() throws IOException {
+    void aChangedBitInAnyButTheLastBlockCostsOnlyItsBatches() throws IOException {
 
         write(logs.subList(0, 1), "second");
         write(logs.subList(0, 1), "third");
@@ -138,9 +139,10 @@ final class LogJournalTest {
             FaultyFileStore damaged = store.copy();
             damaged.flipBit(journalName(), position, position % 8);
             try (LogDirectory opened = LogDirectory.open(damaged, "boot-2")) {
-                assertThatThrownBy(() -> opened.openPartition(name(0), LogConfig.DEFAULTS, 0))
-                        .isInstanceOf(CorruptLogException.class)
-                        .hasMessageContainingAll("orders-0/", "offset 1");
+                assertThat(opened.openPartition(name(0), LogConfig.DEFAULTS, 0)
+                                .damage()
+                                .ranges())
+                        .containsExactly(new DamagedRange(1, 2));
                 assertThat(opened.openPartition(name(1), LogConfig.DEFAULTS, 0).logEndOffset())
                         .isOne();
             }
@@ -203,8 +205,12 @@ final class LogJournalTest {
         for (String value : List.of("second", "third", "fourth")) {
             write(logs.subList(0, 1), value);
         }
+        write(logs.subList(0, 1), "fifth");
+        directory.checkpoint(
+                Map.of(name(0), new LogDirectory.Checkpoint(logs.getFirst().recoveryPoint(), 5, 0)));
         store.crash(Loss.ALL, 0);
         store.flipBit(journalName(), 2 * PAGE_BYTES, 0);
+        store.flipBit(journalName(), 4 * PAGE_BYTES, 0);
 
         boolean isCut = true;
         for (int step = 1; isCut; step++) {
@@ -255,11 +261,11 @@ final class LogJournalTest {
     }
 
     @Test
-    void aSegmentThatLacksWhatPrecedesItsEntriesIsLost() throws IOException {
+    void aSegmentThatLacksWhatPrecedesItsEntriesHasADamagedRange() throws IOException {
         write(logs, "second");
         store.cut("orders-0/00000000000000000000.log", 0);
 
-        assertThatThrownBy(() -> recover(0)).isInstanceOf(CorruptLogException.class);
+        assertThat(recover(0).damage().ranges()).containsExactly(new DamagedRange(0, 1));
     }
 
     @Test
@@ -277,7 +283,7 @@ final class LogJournalTest {
     void aJournalIsKeptForALogThatIsSetAside() throws IOException {
         write(logs, "second");
         recover(0);
-        directory.setAside(name(1), LogHarness.ID);
+        directory.setAside(name(1), LogHarness.ID, DamagedLogQuarantine.Reason.DAMAGED);
         for (int i = 2; i < LOGS; i++) {
             directory.deletePartition(name(i), LogHarness.ID);
         }

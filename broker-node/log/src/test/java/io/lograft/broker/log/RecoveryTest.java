@@ -2,7 +2,6 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.SequenceCheckResult;
@@ -108,7 +107,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void damageBelowTheHighWatermarkLosesTheReplica() throws IOException {
+    void damageBelowTheHighWatermarkBecomesADamagedRange() throws IOException {
         long highWatermark = headers.getLast().nextOffset();
         int size = (int) original.sizeBytes(lastSegment);
         for (int position = 0; position < size; position++) {
@@ -116,11 +115,18 @@ final class RecoveryTest {
             checkpoint(store, 0, highWatermark);
             store.flipBit(lastSegment, position, position % 8);
             int batchAt = bytesBeforeBatchAt(position) - bytesBeforeBatchAt(0);
-            if (!Batches.isEpochByte(position - batchAt)) {
-                Throwable failure = catchThrowable(() -> recover(store));
-                assertThat(failure).isInstanceOf(CorruptLogException.class);
-                assertThat(((CorruptLogException) failure).file()).isEqualTo(lastSegment);
-                assertThat(((CorruptLogException) failure).position()).isEqualTo(batchAt);
+            if (batchAt + headers.getLast().sizeBytes() == size && !Batches.isEpochByte(position - batchAt)) {
+                // Above the recovery point, only the last batch itself tells the last leader epoch.
+                assertThatThrownBy(() -> recover(store)).isInstanceOf(CorruptLogException.class);
+            } else if (!Batches.isEpochByte(position - batchAt)) {
+                PartitionLog log = recover(store).log;
+                assertThat(log.logEndOffset()).isEqualTo(highWatermark);
+                assertThat(log.damage().ranges()).hasSize(1);
+                CorruptLogException cause = log.damage()
+                        .describe(log.damage().ranges().getFirst().startOffset())
+                        .orElseThrow();
+                assertThat(cause.file()).isEqualTo(lastSegment);
+                assertThat(cause.position()).isEqualTo(batchAt);
             }
             assertThat(store.openFiles()).hasSizeLessThanOrEqualTo(100);
         }
@@ -160,13 +166,16 @@ final class RecoveryTest {
     }
 
     @Test
-    void damageInASealedSegmentLosesTheReplica() throws IOException {
+    void damageInASealedSegmentBecomesADamagedRange() throws IOException {
         String first = String.format("%s/%020d.log", DIRECTORY, 0);
         FaultyFileStore flushed = original.copy();
         checkpoint(flushed, 0, 0);
         flushed.flipBit(first, 200, 1);
-        assertThatThrownBy(() -> recover(flushed))
-                .isInstanceOf(CorruptLogException.class)
+        PartitionLog log = recover(flushed).log;
+        assertThat(log.logEndOffset()).isEqualTo(headers.getLast().nextOffset());
+        assertThat(log.damage()
+                        .describe(log.damage().ranges().getFirst().startOffset())
+                        .orElseThrow())
                 .hasMessageContaining(first)
                 .hasMessageContaining("position");
     }

@@ -96,7 +96,8 @@ public final class EventLog {
         }
     }
 
-    private void add(Entry entry) {
+    /** Records an event, and drops the oldest one if the log is full. */
+    public synchronized void add(Entry entry) {
         if (entries.size() == EVENTS_MAX) {
             entries.removeFirst();
         }

@@ -8,6 +8,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import java.io.IOException;
+import java.util.List;
 
 /** A failure as the REST API reports it: an HTTP status, and a JSON body with advice for users of HTTP. */
 record RestErrorException(Failure failure) implements FailedResult {
@@ -38,7 +39,7 @@ record RestErrorException(Failure failure) implements FailedResult {
             case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_GROUP -> 404;
             case LEASE_LOST, TOPIC_READ_ONLY, OUT_OF_ORDER_SEQUENCE -> 409;
             case RECORD_TOO_LARGE -> 413;
-            case INTERNAL -> 500;
+            case INTERNAL, RECORDS_DAMAGED -> 500;
             default -> code.isDenial() ? 403 : code.isRetriable() ? 503 : 400;
         };
     }
@@ -64,6 +65,11 @@ record RestErrorException(Failure failure) implements FailedResult {
         }
         if (!failure.limit().isEmpty()) {
             json.writeStringField("limit", failure.limit());
+        }
+        for (String name : List.of(Failure.DAMAGED_OFFSET, Failure.DAMAGED_END_OFFSET)) {
+            if (failure.details().containsKey(name)) {
+                json.writeNumberField(name, Long.parseLong(failure.details().get(name)));
+            }
         }
     }
 

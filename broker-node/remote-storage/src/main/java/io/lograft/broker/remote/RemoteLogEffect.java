@@ -1,5 +1,7 @@
 package io.lograft.broker.remote;
 
+import io.lograft.broker.log.retention.OverdueRecordSearch;
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.MetadataRecord;
@@ -31,8 +33,14 @@ public sealed interface RemoteLogEffect {
      * @param endOffset no batch reaches beyond it; the object ends earlier if it is full
      * @param previous the object that ends at the offset, which has the producers there
      */
-    record Upload(String key, long fromOffset, long endOffset, Optional<RemoteObject> previous)
+    record Upload(String key, long fromOffset, long endOffset, Optional<RemoteObject> previous, AppendTimes appendTimes)
             implements RemoteLogEffect {}
+
+    /** Searches the start of an object for expired records. */
+    record FindOverdue(RemoteObject object, OverdueRecordSearch.Rules rules) implements RemoteLogEffect {}
+
+    /** Stores a copy of an object without the batches below an offset. */
+    record Trim(String key, RemoteObject object, long fromOffset) implements RemoteLogEffect {}
 
     /** Stores the new page, if there is one, and then the manifest. */
     record StoreManifest(String key, RemoteManifest manifest, Optional<Page> page) implements RemoteLogEffect {

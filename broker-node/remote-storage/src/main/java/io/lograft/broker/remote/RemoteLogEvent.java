@@ -43,6 +43,12 @@ public sealed interface RemoteLogEvent {
      */
     record KeysListed(List<String> keys, List<RemoteObject> objects) implements RemoteLogEvent {}
 
+    /** The records below this offset have expired. It is 0 if none is overdue. */
+    record OverdueFound(long expiredBelow) implements RemoteLogEvent {}
+
+    /** A copy of the first object is stored, without its expired records. */
+    record Trimmed(RemoteObject object) implements RemoteLogEvent {}
+
     /** A manifest is stored, a commit is accepted, or keys are deleted. */
     record Succeeded() implements RemoteLogEvent {}
 

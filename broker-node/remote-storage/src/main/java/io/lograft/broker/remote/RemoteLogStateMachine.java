@@ -51,6 +51,7 @@ public final class RemoteLogStateMachine {
     private final RemoteLogLimits limits;
     private final LongSupplier random;
     private final RemoteGarbageCollector collector;
+    private final OverdueObjectTracker overdueObjects = new OverdueObjectTracker();
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
 
     /** A search for the objects of a lost manifest opens many of them, so it is repeated seldom. */
@@ -88,10 +89,12 @@ public final class RemoteLogStateMachine {
     /** Takes one event; appends what is to be done to {@code effects}. */
     public void on(RemoteLogEvent event, long nowMs, List<RemoteLogEffect> effects) {
         if (event instanceof RemoteLogEvent.Tick tick) {
-            RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits);
+
             inheritedEnd =
                     Math.min(inheritedEnd, tick.log().segments().getLast().nextOffset());
             applyPointer(tick.pointer(), nowMs);
+            overdueObjects.configure(tick.log().cleanup());
+            RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits, overdueObjects.expiredBelow());
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
             if (inFlight instanceof InFlight.Nothing) {
@@ -150,6 +153,7 @@ public final class RemoteLogStateMachine {
     private void forgetManifest(long nowMs) {
         manifest = Optional.empty();
         collector.forget(nowMs);
+        overdueObjects.reset();
     }
 
     private void discardDropped(Optional<RemoteLogEffect.StoreManifest> next, long nowMs) {
@@ -257,6 +261,11 @@ public final class RemoteLogStateMachine {
         if (!entries().isEmpty() && entries().getFirst().isPage()) {
             return Optional.of(new RemoteLogEffect.LoadPage(entries().getFirst()));
         }
+        Optional<RemoteLogEffect> erasure =
+                entries().stream().findFirst().flatMap(first -> eraseOverdue(first, policy, nowMs));
+        if (erasure.isPresent()) {
+            return erasure;
+        }
         if (policy.wantsBackup() && log.highWatermark() < inheritedEnd) {
             // The log may have been compacted for records that this new leader does not know as committed yet.
             return Optional.empty();
@@ -272,6 +281,13 @@ public final class RemoteLogStateMachine {
             return Optional.of(upload(new Building(present, endOffset), log));
         }
         return policy.tick().isTailPending() ? finishTail(present, policy, nowMs) : Optional.empty();
+    }
+
+    private Optional<RemoteLogEffect> eraseOverdue(RemoteObject first, RemoteUploadPolicy policy, long nowMs) {
+        long start = pointer.extent().startOffset();
+        return overdueObjects.isTrimDue(first, start)
+                ? Optional.of(new RemoteLogEffect.Trim(keys.trimmedKey(start, random.getAsLong()), first, start))
+                : overdueObjects.search(first, policy.tick(), nowMs);
     }
 
     /** Uploads end below uncommitted records and open transactions. So both have ended once they reach the log's end. */
@@ -304,7 +320,8 @@ public final class RemoteLogStateMachine {
                 newKey(RemoteObjectKeys.OBJECT, builder.endOffset()),
                 builder.endOffset(),
                 log.stableOffset(),
-                builder.entries().reversed().stream().findFirst());
+                builder.entries().reversed().stream().findFirst(),
+                log.appendTimes());
     }
 
     private Optional<RemoteLogEffect> continueBuilding(Building building, RemoteUploadPolicy policy, long nowMs) {
@@ -367,6 +384,13 @@ public final class RemoteLogStateMachine {
                 builder.unfold(loaded.objects());
                 phase = new Building(builder, 0);
             }
+            case RemoteLogEvent.OverdueFound found ->
+                overdueObjects.found((RemoteLogEffect.FindOverdue) effect, found.expiredBelow());
+            case RemoteLogEvent.Trimmed trimmed -> {
+                RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
+                builder.replaceFirst(trimmed.object());
+                phase = new Building(builder, 0);
+            }
             case RemoteLogEvent.ObjectsFound found -> {
                 phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0);
                 searchBackoff.succeeded();
@@ -405,6 +429,11 @@ public final class RemoteLogStateMachine {
         if (effect instanceof RemoteLogEffect.ListKeys || effect instanceof RemoteLogEffect.Delete) {
             // Uploads continue, for example if the credentials lack permission to delete.
             collector.failed(nowMs);
+            return;
+        }
+        if (effect instanceof RemoteLogEffect.FindOverdue || effect instanceof RemoteLogEffect.Trim) {
+            // A damaged object stops no uploads, and still expires whole. The daily sweep finds a copy that was stored.
+            overdueObjects.failed(nowMs);
             return;
         }
         backoff.failed(nowMs);

@@ -93,6 +93,13 @@ final class RemoteManifestBuilder {
         }
     }
 
+    /** Replaces the first object with a copy that begins at the start offset. */
+    void replaceFirst(RemoteObject trimmed) {
+        Check.equal(trimmed.baseOffset(), startOffset, "the base offset of a trimmed object");
+        Check.equal(trimmed.nextOffset(), entries.getFirst().nextOffset(), "the end offset of a trimmed object");
+        entries.set(0, trimmed);
+    }
+
     /** Puts the objects of the first entry, a page, in its place. */
     void unfold(List<RemoteObject> objects) {
         entries.removeFirst();

@@ -13,8 +13,10 @@ import java.util.OptionalLong;
 /**
  * Decides from a snapshot of a partition's state what tiered storage should do: whether to upload new records or
  * rewrite all remote objects, and how far retention advances the remote start offset.
+ *
+ * @param overdueBelow the records below have expired, even if their object has not
  */
-record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
+record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long overdueBelow) {
     private LogSnapshotForUpload log() {
         return tick.log();
     }
@@ -88,7 +90,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
     /** Where the partition is to start. A backup follows its local log, which has its own retention. */
     long startOffset(RemoteManifestBuilder builder) {
         if (builder.isBackup()) {
-            return log().startOffset();
+            return Math.max(log().startOffset(), Math.min(overdueBelow, log().heldFrom()));
         }
         return Math.max(
                 log().wantedStartOffset(),
@@ -143,8 +145,10 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
             return 0;
         }
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(tick.wallMs()) : OptionalLong.empty();
-        return RetentionPolicy.logStart(
-                wholeLog(objects, end), log().cleanup().retention(), Math.min(log().highWatermark(), heldFrom), wallMs);
+        long limit = Math.min(log().highWatermark(), heldFrom);
+        return Math.max(
+                RetentionPolicy.logStart(wholeLog(objects, end), log().cleanup().retention(), limit, wallMs),
+                Math.min(overdueBelow, limit));
     }
 
     /**

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
@@ -60,7 +62,9 @@ final class RemoteLogStateMachineTest {
                 new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS),
                 TopicTieredStorageConfig.of(Map.of("remote.storage.enable", "true")),
                 true,
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                AppendTimes.NONE,
+                LogConfig.DEFAULTS.rollAgeMs());
         List<RemoteLogEffect> effects = new ArrayList<>();
         leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false), 0, effects);
         return effects;
@@ -81,7 +85,9 @@ final class RemoteLogStateMachineTest {
                     new CleanupConfig(true, false, new RetentionConfig(10, -1), CompactionConfig.DEFAULTS),
                     TopicTieredStorageConfig.of(Map.of("remote.storage.enable", "true")),
                     true,
-                    heldFrom);
+                    heldFrom,
+                    AppendTimes.NONE,
+                    LogConfig.DEFAULTS.rollAgeMs());
             List<RemoteLogEffect> effects = new ArrayList<>();
             leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false), 0, effects);
 

@@ -19,6 +19,7 @@ import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.format.RemoteManifest;
@@ -581,6 +582,12 @@ public final class TieredBroker implements Clock {
     }
 
     // ---- the bucket
+
+    CompletableFuture<RepairBatches> readForRepair(long offset) {
+        CompletableFuture<RepairBatches> read = reads.repairs().read(pointer(), offset);
+        settle();
+        return read;
+    }
 
     public long gets() {
         return store.calls.stream().filter(call -> call.startsWith("get ")).count();

@@ -6,20 +6,21 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the damaged replica logs that one log directory has moved aside ({@link DamagedLogQuarantine}) until their replicas
- * are in sync again. It deletes such a log on request, but preserves it after an unclean election.
+ * Tracks the logs that one log directory has set aside ({@link DamagedLogQuarantine}) until the {@link SetAsideLogCleaner}
+ * finds them unneeded. It deletes such a log on request, but preserves a damaged one after an unclean election.
  *
  * <p>It caches which partitions have a damaged log, so that a call about any other partition needs no disk access.
  */
@@ -33,6 +34,9 @@ final class DamagedLogTracker {
     private final DamagedLogQuarantine damaged;
     /** The partitions that may have a damaged log set aside here. */
     private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
+
+    /** The logs that are set aside, by folder. Changed by the storage thread. */
+    private final Map<String, PartitionId> folders = new ConcurrentSkipListMap<>();
     /**
      * The partitions whose logs could not be preserved elsewhere, and must not be deleted. Owned by the storage thread.
      */
@@ -50,7 +54,25 @@ final class DamagedLogTracker {
 
     /** Finds the logs that earlier processes have set aside. Runs on the storage thread. */
     void find() throws IOException {
-        partitions.addAll(damaged.list().values());
+        folders.putAll(damaged.list());
+        partitions.addAll(folders.values());
+    }
+
+    /** Finds the logs that running replicas have set aside, and then runs a task on the storage thread. Any thread. */
+    void findAgain(Runnable found) {
+        storage.execute(() -> {
+            try {
+                find();
+                found.run();
+            } catch (IOException failed) {
+                report(failed);
+            }
+        });
+    }
+
+    /** Returns the partition of each log that is set aside, by folder. Any thread. */
+    Map<String, PartitionId> folders() {
+        return Collections.unmodifiableMap(folders);
     }
 
     /**
@@ -61,10 +83,14 @@ final class DamagedLogTracker {
     }
 
     /** Sets a closed log aside, if it exists. On the storage thread. */
-    void add(TopicPartition name, TopicId topic) throws IOException {
+    void add(TopicPartition name, PartitionId id, DamagedLogQuarantine.Reason reason) throws IOException {
         if (directory.store().exists(name.toString())) {
-            directory.setAside(name, topic);
-            LOG.warn("{}: the damaged files are set aside in {} until this replica is in sync", name, directory);
+            String folder = directory.setAside(name, id.topic(), reason);
+            folders.put(folder, id);
+            partitions.add(id);
+            if (reason == DamagedLogQuarantine.Reason.DAMAGED) {
+                LOG.warn("{}: the damaged files are set aside in {} until this replica is in sync", name, directory);
+            }
         }
     }
 
@@ -88,32 +114,41 @@ final class DamagedLogTracker {
                         directory,
                         kept);
             }
+            folders.keySet().retainAll(damaged.list().keySet());
         } catch (IOException failed) {
             spared.add(spec.id());
             report(failed);
         }
     }
 
-    /** Deletes the damaged logs of the matching partitions. Any thread. */
-    void drop(Predicate<PartitionId> isUnwanted) {
-        partitions.stream().filter(isUnwanted).toList().forEach(this::drop);
-    }
-
-    /** Deletes the damaged logs of one partition. Any thread. */
+    /** Deletes all logs of one partition. Any thread. */
     void drop(PartitionId id) {
         if (partitions.remove(id)) {
-            storage.execute(() -> dropNow(id));
+            storage.execute(() -> folders.forEach((folder, owner) -> {
+                if (owner.equals(id)) {
+                    dropNow(folder);
+                }
+            }));
         }
     }
 
-    private void dropNow(PartitionId id) {
-        if (spared.contains(id)) {
+    /** Deletes one of {@link #folders}. Any thread. */
+    void dropFolder(String folder) {
+        storage.execute(() -> dropNow(folder));
+    }
+
+    private void dropNow(String folder) {
+        PartitionId id = folders.remove(folder);
+        if (id == null || spared.contains(id)) {
             return;
         }
+        if (!folders.containsValue(id)) {
+            partitions.remove(id);
+        }
         try {
-            damaged.markForDeletion(id);
+            damaged.markForDeletion(folder);
             purger.begin();
-            LOG.info("{} deletes the damaged files that it had set aside for {}", directory, id);
+            LOG.info("{} deletes {}, which no replica needs", directory, folder);
         } catch (IOException failed) {
             report(failed);
         }

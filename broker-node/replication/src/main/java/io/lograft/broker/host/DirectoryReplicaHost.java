@@ -8,6 +8,8 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.concurrent.TimeSlicedIteration;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
+import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.KeptLogFinder;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
@@ -35,12 +37,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +116,9 @@ public final class DirectoryReplicaHost {
     /** Changed by the storage thread. */
     private final Map<PartitionId, ReplicaRuntime> running = new ConcurrentHashMap<>();
 
+    /** The refills that lacked room when the free space was last measured. Changed by the storage thread. */
+    private volatile Set<PartitionId> stalledRefills = Set.of();
+
     // Owned by the storage thread.
     private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
@@ -122,6 +129,7 @@ public final class DirectoryReplicaHost {
     private final Map<PartitionId, TopicPartition> copyNames = new HashMap<>();
 
     private boolean hasUnflushedLog;
+    private boolean isRecovered;
     private boolean isClosed;
 
     /** Creates a host. No log is opened before {@link #recover}. */
@@ -172,6 +180,7 @@ public final class DirectoryReplicaHost {
                 .thenApplyAsync(
                         found -> {
                             found.logs().values().forEach(log -> recovered.put(log.name(), log));
+                            isRecovered = true;
                             // A former process may have left deleted logs.
                             purger.begin();
                             if (directory.hasFormerJournals()) {
@@ -341,11 +350,18 @@ public final class DirectoryReplicaHost {
         if (!dependencies.diskBudget().isFull()) {
             awaitingRoom.forEach(Runnable::run);
             awaitingRoom.clear();
+            stalledRefills = Set.of();
         } else {
-            // Frees the space of damaged logs whose replacements could otherwise never catch up with the leader.
-            setAsideLogs.drop(
-                    id -> replica(id).filter(ReplicaRuntime::isCopyingStalled).isPresent());
+            stalledRefills = setAsideLogs.folders().values().stream()
+                    .filter(id ->
+                            replica(id).filter(ReplicaRuntime::isCopyingStalled).isPresent())
+                    .collect(Collectors.toSet());
         }
+    }
+
+    /** Returns true if a replica needs the space of its set-aside log to catch up with the leader. */
+    boolean isRefillStalled(PartitionId id) {
+        return stalledRefills.contains(id);
     }
 
     /** Executes {@link ReplicaLifecycleEffect.SetAside}. */
@@ -353,7 +369,36 @@ public final class DirectoryReplicaHost {
         setAsideLogs.expect(id);
         return write(() -> {
             Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
-            setAsideLogs.add(name, id.topic());
+            setAsideLogs.add(name, id, DamagedLogQuarantine.Reason.DAMAGED);
+        });
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.Delete} for a log that other replicas may need, by setting it aside first. */
+    CompletableFuture<Void> deleteAfterReview(TopicPartition name, PartitionId id) {
+        return write(() -> {
+            if (new KeptLogFinder(directory.store())
+                    .isOfTopic(name.toString(), id.topic())
+                    .orElse(true)) {
+                Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
+                setAsideLogs.add(name, id, DamagedLogQuarantine.Reason.REMOVED);
+            } else {
+                deleteNow(name, id.topic());
+            }
+        });
+    }
+
+    /** Lists the folders with a partition's log on which no replica runs. Fails until recovery has stopped changing them. */
+    CompletableFuture<List<String>> keptFolders(PartitionId id, String name) {
+        return FileIoTask.supply(storage, () -> {
+            requireOpen();
+            if (!isRecovered) {
+                throw new IOException(directory + " is still being recovered");
+            }
+            Set<String> inUse = running.values().stream()
+                    .filter(replica -> !replica.hasFailed())
+                    .map(replica -> replica.topicPartition().toString())
+                    .collect(Collectors.toSet());
+            return new KeptLogFinder(directory.store()).foldersOf(id, name, inUse);
         });
     }
 

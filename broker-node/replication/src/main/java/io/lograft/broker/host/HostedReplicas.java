@@ -11,6 +11,7 @@ import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent.BlockedReason;
 import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.host.life.ReplicaRenamePlanner;
+import io.lograft.broker.host.repair.SetAsideLogReview;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFault;
@@ -68,7 +69,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     private final Queue<ReplicaRenamePlanner.Step> dueSteps = new ArrayDeque<>();
     private boolean isTakingSteps;
-    private volatile Repairs repairs = (directory, id, offset) -> false;
+    private volatile Repairs repairs = new Repairs() {};
 
     /** Later changes of the metadata are left to the next start. */
     private volatile boolean isStopping;
@@ -135,7 +136,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         }
         hosts.usable()
                 .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
-        hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(id -> !known.containsKey(id)));
+        repairs.reviewSetAsideLogs();
     }
 
     @Override
@@ -150,23 +151,29 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
             on(renames.removed(partition).orElse(name), new ReplicaLifecycleEvent.Unwanted(partition));
-            dropDamaged(partition);
+            if (controller.image().hostedPartition(partition).isEmpty()) {
+                hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
+            }
         }
     }
 
-    private void dropDamaged(PartitionId partition) {
-        hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
-    }
-
-    /** Repairs the damage that readers meet, in place. */
+    /** Repairs damaged ranges of running replicas. Any thread. */
     public interface Repairs {
-        /** Returns false if the replica must not wait for a repair. Called on the metadata loop. */
-        boolean offer(DirectoryId directory, PartitionId id, long offset);
+        /** Takes a failed read. Returns false if it concerns the replica as a whole. */
+        default boolean readFailed(DirectoryId directory, PartitionId id, IOException failure) {
+            return false;
+        }
+
+        /** Takes the regular report of a replica that has known damage. */
+        default void stillDamaged(DirectoryId directory, PartitionId id) {}
+
+        /** Has the logs that are set aside deleted once no replica needs them. Called on the metadata loop. */
+        default void reviewSetAsideLogs() {}
     }
 
-    /** Sets the handler for damage that readers find. Must be called before the first replica runs. */
-    public void repairBy(Repairs scrubs) {
-        repairs = scrubs;
+    /** Sets the handler for damaged ranges. Must be called before the first replica runs. */
+    public void repairBy(Repairs service) {
+        repairs = service;
     }
 
     /** Returns the handler for storage failures of the replicas in a directory. Any thread. */
@@ -184,16 +191,22 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
             @Override
             public void readFailed(PartitionId id, TopicPartition name, IOException failure) {
-                // Damage without an offset is in an index, which no other replica can repair.
-                if (!(failure instanceof CorruptLogException damage) || damage.offset() < 0) {
+                if (!repairs.readFailed(directory, id, failure)) {
                     report(id, name, failure);
-                    return;
                 }
-                loop.execute(() -> {
-                    if (!repairs.offer(directory, id, damage.offset())) {
-                        on(name, damageOf(id, damage));
-                    }
-                });
+            }
+
+            @Override
+            public void stillDamaged(PartitionId id) {
+                repairs.stillDamaged(directory, id);
+            }
+
+            @Override
+            public void logSetAside() {
+                loop.execute(() -> hosts.find(directory)
+                        .ifPresent(host -> host.replicas()
+                                .setAsideLogs()
+                                .findAgain(() -> loop.execute(repairs::reviewSetAsideLogs))));
             }
         };
     }
@@ -247,9 +260,6 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                 .filter(spec -> spec.configuration().lastUncleanEpoch() >= 0)
                 .ifPresent(spec -> hosts.usable()
                         .forEach(host -> host.replicas().setAsideLogs().keepAfterUncleanElection(spec)));
-        if (hosted.life().isInSync()) {
-            dropDamaged(hosted.life().location().orElseThrow().id());
-        }
         if (hosted.life().isOver()) {
             lifecycles.remove(name);
         }
@@ -320,7 +330,12 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                         nothing -> runSteps(renames.renamed(name, rename)),
                         failed -> renameFailed(name, rename, failed));
             case ReplicaLifecycleEffect.Delete delete ->
-                awaitFreeName(host.delete(name, location.id().topic()), name, location);
+                awaitFreeName(
+                        SetAsideLogReview.appliesToRemoved(controller.image(), location.id())
+                                ? host.deleteAfterReview(name, location.id())
+                                : host.delete(name, location.id().topic()),
+                        name,
+                        location);
             case ReplicaLifecycleEffect.SetAside aside ->
                 awaitFreeName(host.setAside(name, location.id()), name, location);
             case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopy(location.id(), name);
@@ -333,7 +348,10 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         FileIoTask.then(
                 removal,
                 loop,
-                nothing -> on(name, new ReplicaLifecycleEvent.Deleted(location.directory())),
+                nothing -> {
+                    on(name, new ReplicaLifecycleEvent.Deleted(location.directory()));
+                    repairs.reviewSetAsideLogs();
+                },
                 failed -> deleteFailed(name, location, failed));
     }
 

@@ -2,6 +2,7 @@ package io.lograft.broker.replica;
 
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import java.util.Optional;
@@ -29,24 +30,39 @@ public sealed interface FetchDecision {
     /**
      * Nothing may be read.
      *
-     * @param code the error. Only OFFSET_OUT_OF_RANGE above the log end must be confirmed by a metadata barrier before
+     * @param failure the error. Only OFFSET_OUT_OF_RANGE above the log end must be confirmed by a metadata barrier before
      *     it is returned, because the leader may have been deposed without knowing it.
      * @param divergedAt with LOG_TRUNCATED, the first offset that differs from what the client read; else -1
      */
     record Refused(
-            ErrorCode code,
-            String message,
+            Failure failure,
             Optional<BrokerId> leader,
             int leaderEpoch,
             long logStartOffset,
             long logEndOffset,
             long divergedAt)
-            implements FetchDecision {
-        public Failure failure() {
-            Failure failure = new Failure(code, String.valueOf(message));
-            return code == ErrorCode.LOG_TRUNCATED && divergedAt >= 0
-                    ? failure.withDetail(Failure.DIVERGING_OFFSET, divergedAt)
-                    : failure;
+            implements FetchDecision, FailedResult {
+        public Refused {
+            if (failure.code() == ErrorCode.LOG_TRUNCATED && divergedAt >= 0) {
+                failure = failure.withDetail(Failure.DIVERGING_OFFSET, divergedAt);
+            }
+        }
+
+        public Refused(
+                ErrorCode code,
+                String message,
+                Optional<BrokerId> leader,
+                int leaderEpoch,
+                long logStartOffset,
+                long logEndOffset,
+                long divergedAt) {
+            this(
+                    new Failure(code, String.valueOf(message)),
+                    leader,
+                    leaderEpoch,
+                    logStartOffset,
+                    logEndOffset,
+                    divergedAt);
         }
     }
 }

@@ -292,6 +292,9 @@ final class FollowerRole {
                 effects.add(new ReplicaEffect.TruncateTo(target));
             }
         }
+        if (event.logState() != null) {
+            effects.add(new ReplicaEffect.InheritLogState(event.logState()));
+        }
         state = State.ACTIVE;
         deadlineMs = Long.MAX_VALUE;
         leaderHighWatermark = event.highWatermark();

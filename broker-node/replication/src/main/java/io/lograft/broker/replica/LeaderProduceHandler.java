@@ -207,6 +207,15 @@ final class LeaderProduceHandler {
 
     private void acknowledge(
             long requestId, long baseOffset, int holding, int flushed, boolean duplicate, List<ReplicaEffect> effects) {
+        if (log.isUnavailable(baseOffset)) {
+            // The followers have acknowledged only a placeholder (P2).
+            refuse(
+                    requestId,
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "offset " + baseOffset + " was appended, but is damaged",
+                    effects);
+            return;
+        }
         effects.add(new ReplicaEffect.Complete(
                 requestId,
                 new ProduceOutcome.Acknowledged(

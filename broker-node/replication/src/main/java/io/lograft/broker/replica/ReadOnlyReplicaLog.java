@@ -91,4 +91,9 @@ public interface ReadOnlyReplicaLog {
      * @param fromOffset the earlier batches of a producer without a name do not count
      */
     SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset);
+
+    /** Returns true if the batch at this offset is damaged, and no other copy of it has been found. */
+    default boolean isUnavailable(long offset) {
+        return false;
+    }
 }

@@ -52,6 +52,9 @@ public sealed interface ReplicaEffect {
      */
     record StartOverAt(long offset, Object producers, long tombstonesGoneBelow) implements OnLog {}
 
+    /** Gives the log its leader's append times, producers and progress of compaction, for the batches that follow. */
+    record InheritLogState(Object logState) implements OnLog {}
+
     /**
      * The log starts here from now on: records below may be deleted, and must not be read. Record it on the disk soon,
      * then deliver {@link ReplicaEvent.LogStartRecorded}.

@@ -250,6 +250,7 @@ public sealed interface ReplicaEvent {
      * @param producers with {@code startOver}: what the leader knows of producers from batches that the follower does
      *     not get, opaque to the core; handed back in {@link ReplicaEffect.StartOverAt}
      * @param tombstonesGoneBelow the leader's log may lack tombstones below this
+     * @param logState opaque to the core, or null; handed back in {@link ReplicaEffect.InheritLogState}
      */
     record FollowingReceived(
             long streamId,
@@ -259,8 +260,31 @@ public sealed interface ReplicaEvent {
             boolean startOver,
             long highWatermark,
             Object producers,
-            long tombstonesGoneBelow)
-            implements ToFollower {}
+            long tombstonesGoneBelow,
+            Object logState)
+            implements ToFollower {
+        /** Creates the event without the state of the leader's log. */
+        public FollowingReceived(
+                long streamId,
+                int leaderEpoch,
+                long number,
+                long truncateTo,
+                boolean startOver,
+                long highWatermark,
+                Object producers,
+                long tombstonesGoneBelow) {
+            this(
+                    streamId,
+                    leaderEpoch,
+                    number,
+                    truncateTo,
+                    startOver,
+                    highWatermark,
+                    producers,
+                    tombstonesGoneBelow,
+                    null);
+        }
+    }
 
     /** The leader refuses a Follow, or ends the following. */
     record FollowRefusedReceived(long streamId, long number, ErrorCode code, String message) implements ToFollower {}

@@ -1,7 +1,10 @@
 package io.lograft.broker.host;
 
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
@@ -28,6 +31,7 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
@@ -39,6 +43,8 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReplicateRequest;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
@@ -50,6 +56,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
@@ -79,6 +86,12 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
     ReplicationServer followers;
     LogDirectoryRegistry hosts;
     HostedReplicas replicas;
+    RepairService repairs;
+
+    /** How the other brokers answer. By default they have no damage, and no batches either. */
+    Function<VerifyReplicaRequest, CompletableFuture<VerifyReplicaResponse>> peers =
+            request -> CompletableFuture.completedFuture(VerifyReplicaResponse.getDefaultInstance());
+
     private SimWorld world;
 
     /** A disk in memory that denies access to some paths. */
@@ -147,6 +160,21 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         }
     }
 
+    private final class ScriptedPeers implements PeerCalls {
+        @Override
+        public Optional<Channel> channelTo(BrokerId broker) {
+            return Optional.empty();
+        }
+
+        @Override
+        public <Q, R> CompletableFuture<R> call(
+                BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+            return peers.apply((VerifyReplicaRequest) request)
+                    .thenApply(response ->
+                            method.parseResponse(response.toByteString().newInput()));
+        }
+    }
+
     /** Kills the former process, if there is one, and recovers the logs. */
     void start() throws IOException {
         world = new SimWorld(1, false);
@@ -183,6 +211,9 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                     new DirectoryReplicaHost(storage.directory(), setup, registry, dependencies),
                     dependencies.diskBudget()));
         }
+        repairs = new RepairService(
+                new RepairService.Context(this, loop, hosts, new ScriptedPeers()), threads, new ScrubConfig(0, 1_000));
+        replicas.repairBy(repairs);
         replicas.recover(LogConfig.DEFAULTS);
         hosts.onEach(storage -> storage.recordUnfenced("cluster", BROKER_EPOCH));
         pass(0);

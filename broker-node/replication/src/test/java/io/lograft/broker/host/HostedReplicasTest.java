@@ -10,10 +10,12 @@ import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
@@ -26,17 +28,25 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.KeptLogCopy;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.wire.WireBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,8 +67,11 @@ final class HostedReplicasTest {
     private static final DesiredReplicaState NEW = spec("orders", 2, HostFixture.BROKER_EPOCH, true);
     private static final DesiredReplicaState OTHER = spec("other", 3, HostFixture.BROKER_EPOCH, true);
     private static final String SET_ASIDE = "orders-0." + OLD.id().topic() + "-damaged";
+    private static final String REMOVED = "orders-0." + OLD.id().topic() + "-removed";
     private static final String KEPT = "orders-0." + OLD.id().topic() + ".1-kept";
     private static final long RETRY_MS = 5_000;
+    private static final long REVIEW_MS = 500;
+    private static final long REVIEW_BACKOFF_MS = 11_000;
 
     private final HostFixture broker = new HostFixture();
     private final FaultyFileStore files = broker.first.files;
@@ -129,7 +142,7 @@ final class HostedReplicasTest {
 
     @Test
     void aLogThatAStartFindsDamagedIsKeptUntilItsPartitionHasALeader() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(OLD);
         broker.stop();
 
@@ -145,7 +158,7 @@ final class HostedReplicasTest {
 
     @Test
     void aDamagedLogIsSetAsideUntilItsSuccessorIsInSync() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         assertThat(broker.running(OLD).log().logEndOffset()).isZero();
         broker.stop();
@@ -154,15 +167,20 @@ final class HostedReplicasTest {
         broker.configure(behindALeader(false));
         assertThat(files.exists(SET_ASIDE + "/00000000000000000001.log")).isTrue();
 
+        placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.configure(behindALeader(true));
+        broker.pass(REVIEW_MS);
 
         assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
     }
 
     @Test
     void aDamagedLogThatAnUncleanElectionGivesUpOutlivesItsSuccessorAndItsTopic() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
+        placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.configure(behindALeader(true, 1));
+        broker.pass(REVIEW_MS);
+        deleteInMetadata();
         broker.remove(OLD);
 
         assertThat(files.exists(KEPT + "/00000000000000000001.log")).isTrue();
@@ -170,8 +188,10 @@ final class HostedReplicasTest {
 
     @Test
     void anUncleanElectionBeforeItsLastRecordDoesNotKeepADamagedLog() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
+        placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.configure(behindALeader(true, 0));
+        broker.pass(REVIEW_MS);
 
         assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
     }
@@ -200,8 +220,7 @@ final class HostedReplicasTest {
     @Test
     void aRepairedLogIsReportedAsLostWithWhatItHas() throws IOException {
         createInMetadata(OLD);
-        broker.stop();
-        files.cut("orders-0/00000000000000000001.log", 100);
+        stopAndHideTheLogEnd();
         try (LogDirectory directory = LogDirectory.open(broker.first.open(), "")) {
             directory.repair(OLD.name(), 0);
         }
@@ -216,22 +235,24 @@ final class HostedReplicasTest {
 
     @Test
     void aGivenUpReplicaIsSetAsideTooAndGoesWithItsTopic() {
+        placeInMetadata(List.of(1, 2), List.of(2));
         damage(true);
         broker.configure(spec("orders", 1, 9, false));
         assertThat(files.exists(SET_ASIDE + "/00000000000000000001.log")).isTrue();
 
+        deleteInMetadata();
         broker.remove(OLD);
-
         assertThat(files.exists(SET_ASIDE)).isFalse();
     }
 
     @Test
     void aLogThatWasSetAsideGoesIfItsTopicWasDeletedWhileTheBrokerWasDown() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         broker.start();
         assertThat(files.exists(SET_ASIDE)).isTrue();
 
+        deleteInMetadata();
         broker.replicas.removeUnknown(Map.of());
         broker.pass(0);
 
@@ -240,7 +261,7 @@ final class HostedReplicasTest {
 
     @Test
     void aLogThatCannotBeSetAsideAtOnceIsNotDeletedInstead() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.first.isDenied = "orders-0"::equals;
         broker.configure(behindALeader(false));
 
@@ -252,7 +273,7 @@ final class HostedReplicasTest {
 
     @Test
     void onAFullDiskALogThatWasSetAsideGoesOnceTheLeadersRecordsFindNoRoom() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         files.capacityBytes(1);
         broker.pass(1_000);
@@ -267,7 +288,7 @@ final class HostedReplicasTest {
 
     @Test
     void onAFullDiskALogThatWasSetAsideStaysWhileNoLeaderSendsRecords() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         receiveOneRecord();
         assertThat(broker.running(OLD).log().logEndOffset()).isOne();
@@ -280,7 +301,7 @@ final class HostedReplicasTest {
 
     @Test
     void aLogThatWasSetAsideStaysIfTheLeadersRecordsFoundNoRoomOnlyLongAgo() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         files.capacityBytes(1);
         broker.pass(1_000);
@@ -297,7 +318,7 @@ final class HostedReplicasTest {
 
     @Test
     void onAFullDiskALogThatWasSetAsideGoesOnceItsSuccessorCannotStartOver() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         files.capacityBytes(1);
         broker.pass(1_000);
@@ -306,6 +327,115 @@ final class HostedReplicasTest {
         broker.pass(1_000);
 
         assertThat(files.exists(SET_ASIDE)).isFalse();
+    }
+
+    @Test
+    void onAFullDiskALogThatWasSetAsideStaysWhileTheLeaderLacksOneOfItsRecords() throws IOException {
+        restartWithADoubtfulEnd();
+        peersLack(0);
+        broker.configure(behindALeader(false));
+        files.capacityBytes(1);
+        broker.pass(1_000);
+
+        receiveOneRecord();
+        broker.pass(1_000);
+
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+    }
+
+    @Test
+    void aLogThatWasSetAsideFillsThePlaceholderOfItsInSyncSuccessorBeforeItGoes() throws IOException {
+        byte[] first = AtomicFileIo.read(files, "orders-0/00000000000000000000.log");
+        restartWithADoubtfulEnd();
+        broker.configure(behindALeader(false));
+        broker.held.add("repair");
+        ByteBuffer placeholder = DamagePlaceholder.of(0, 1, EpochHistory.EMPTY);
+        broker.running(OLD).deliver(new ReplicaEvent.AppendReceived(1, 1, follow(0, false), 0, 1, 0, 0, placeholder));
+        broker.pass(0);
+        placeInMetadata(List.of(1, 2), List.of(1, 2));
+        broker.configure(behindALeader(true));
+        broker.pass(REVIEW_BACKOFF_MS);
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+
+        broker.releaseThreads();
+        broker.pass(2 * REVIEW_BACKOFF_MS);
+
+        assertThat(AtomicFileIo.read(files, "orders-0/00000000000000000000.log"))
+                .isEqualTo(first);
+        assertThat(files.exists(SET_ASIDE)).isFalse();
+    }
+
+    @Test
+    void aRemovedReplicaStaysWhileTheOthersAreSilentOrLackOneOfItsRecords() throws IOException {
+        placeInMetadata(List.of(2), List.of(2));
+        broker.peers = request -> CompletableFuture.failedFuture(new IOException("connection refused"));
+        broker.remove(OLD);
+        broker.pass(REVIEW_BACKOFF_MS);
+        peersLack(1, 2);
+        broker.start();
+        broker.replicas.removeUnknown(Map.of());
+        broker.pass(REVIEW_BACKOFF_MS);
+        assertThat(keptCopies().resultNow()).extracting(KeptLogCopy::getFolder).containsExactly(REMOVED);
+
+        peersLack(2);
+        broker.pass(REVIEW_BACKOFF_MS);
+
+        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
+    }
+
+    @Test
+    void aRemovedReplicaThatNoOtherNeedsGoesAtOnce() throws IOException {
+        placeInMetadata(List.of(2), List.of(2));
+        broker.remove(OLD);
+
+        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
+    }
+
+    @Test
+    void anAnswerFromBeforeAChangeOfThePartitionDeletesNothingButTheTopicsDeletionDoes() throws IOException {
+        CompletableFuture<VerifyReplicaResponse> late = new CompletableFuture<>();
+        broker.peers = request -> late;
+        placeInMetadata(List.of(2, 3), List.of(2));
+        broker.remove(OLD);
+
+        placeInMetadata(List.of(2, 3), List.of(2, 3));
+        peersLack(0);
+        late.complete(VerifyReplicaResponse.getDefaultInstance());
+        broker.pass(REVIEW_BACKOFF_MS);
+        assertThat(files.exists(REMOVED)).isTrue();
+
+        deleteInMetadata();
+        broker.pass(REVIEW_MS);
+        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
+    }
+
+    @Test
+    void aLostReplicaIsAKeptCopyOnceItsDirectoryIsRecovered() throws IOException {
+        assertThat(keptCopies().resultNow()).isEmpty();
+        broker.held.add("recovery");
+        restartWithADoubtfulEnd();
+        assertThat(keptCopies()).isCompletedExceptionally();
+
+        broker.releaseThreads();
+
+        KeptLogCopy copy = keptCopies().resultNow().getFirst();
+        assertThat(ask(VerifyReplicaRequest.newBuilder().setKeptCopy(copy))
+                        .resultNow()
+                        .getBatches()
+                        .toByteArray())
+                .isEqualTo(AtomicFileIo.read(files, "orders-0/00000000000000000000.log"));
+        broker.configure(OTHER);
+        assertThat(ask(VerifyReplicaRequest.newBuilder()
+                        .setKeptCopy(copy.toBuilder().setFolder("other-0"))))
+                .isCompletedExceptionally();
+    }
+
+    @Test
+    void aReplicaThatIsNotInSyncDoesNotVouchForItsRecords() {
+        placeInMetadata(List.of(1, 2), List.of(2));
+
+        assertThatThrownBy(() -> ask(VerifyReplicaRequest.newBuilder().setListsDamage(true)))
+                .hasMessageContaining("not in sync");
     }
 
     /** Returns the number of the Follow that the leader has accepted. */
@@ -365,12 +495,12 @@ final class HostedReplicasTest {
 
     @Test
     void aDamagedLogThatIsKeptGoesWithItsTopic() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         broker.configure(OLD);
-
+        deleteInMetadata();
         broker.remove(OLD);
 
-        assertThat(files.exists("orders-0")).isFalse();
+        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
         assertThat(broker.replicas.lifecycle(OLD.name())).isEmpty();
     }
 
@@ -727,7 +857,7 @@ final class HostedReplicasTest {
 
     @Test
     void damagedFilesFollowTheirTopicAndFreeTheName() throws IOException {
-        restartWithACutSegment();
+        restartWithADoubtfulEnd();
         admit(OLD, NEW);
         broker.configure(sealed(OLD));
         broker.configure(NEW);
@@ -830,7 +960,11 @@ final class HostedReplicasTest {
     }
 
     private void createInMetadata(DesiredReplicaState spec) {
-        broker.carryOut(new MetadataCommand.FormCluster("cluster", 1));
+        createInMetadata(spec, 1);
+    }
+
+    private void createInMetadata(DesiredReplicaState spec, int metadataVersion) {
+        broker.carryOut(new MetadataCommand.FormCluster("cluster", metadataVersion));
         broker.carryOut(new MetadataCommand.RegisterBroker(
                 HostFixture.SELF,
                 new UUID(1, 1),
@@ -862,10 +996,65 @@ final class HostedReplicasTest {
         broker.start();
     }
 
-    private void restartWithACutSegment() throws IOException {
-        broker.stop();
-        files.cut("orders-0/00000000000000000000.log", 100);
+    private void restartWithADoubtfulEnd() throws IOException {
+        placeInMetadata(List.of(1, 2), List.of(2));
+        stopAndHideTheLogEnd();
         broker.start();
+    }
+
+    /** Destroys offset 1. Only the files of a clean stop would tell that it was the last. */
+    private void stopAndHideTheLogEnd() throws IOException {
+        broker.stop();
+        files.cut("orders-0/00000000000000000001.log", 100);
+        files.delete(".clean-shutdown");
+    }
+
+    /** Gives the first topic's partition these replicas, of which broker 2 leads. */
+    private void placeInMetadata(List<Integer> replicas, List<Integer> isr) {
+        if (broker.image.hostedPartition(OLD.id()).isEmpty()) {
+            createInMetadata(OLD, MetadataVersion.LATEST);
+        }
+        PartitionImage partition = new PartitionImage(
+                0,
+                replicas.stream()
+                        .map(id -> new ReplicaAssignment(new BrokerId(id), broker.first.id))
+                        .toList(),
+                isr.stream().map(BrokerId::new).toList(),
+                List.of(),
+                List.of(),
+                2,
+                1,
+                (int) broker.image.index(),
+                -1,
+                Optional.empty());
+        broker.image = broker.image.apply(
+                broker.image.index() + 1, List.of(partition.toRecord(OLD.id().topic())));
+    }
+
+    private void deleteInMetadata() {
+        broker.image = broker.image.apply(
+                broker.image.index() + 1,
+                List.of(new MetadataRecord.RemoveTopicRecord(OLD.id().topic(), 1)));
+    }
+
+    private void peersLack(long... offsets) {
+        VerifyReplicaResponse.Builder response = VerifyReplicaResponse.newBuilder();
+        for (long offset : offsets) {
+            response.addDamagedRangesBuilder().setStartOffset(offset).setEndOffset(offset + 1);
+        }
+        broker.peers = request -> CompletableFuture.completedFuture(response.build());
+    }
+
+    private CompletableFuture<VerifyReplicaResponse> ask(VerifyReplicaRequest.Builder request) {
+        CompletableFuture<VerifyReplicaResponse> response = broker.repairs.verify(
+                request.setTopicId(WireBytes.topicId(OLD.id().topic())).build());
+        broker.pass(0);
+        return response;
+    }
+
+    private CompletableFuture<List<KeptLogCopy>> keptCopies() {
+        return ask(VerifyReplicaRequest.newBuilder().setListsKeptCopies(true))
+                .thenApply(VerifyReplicaResponse::getKeptCopiesList);
     }
 
     private void allowAll() {

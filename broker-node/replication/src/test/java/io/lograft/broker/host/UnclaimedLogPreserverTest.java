@@ -3,6 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.host.life.InactiveReplicaFiles;
+import io.lograft.broker.log.DamagedLogQuarantine;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -60,7 +61,7 @@ final class UnclaimedLogPreserverTest {
     void aLogThatIsSetAsideIsKeptEvenIfItsSuccessorIsClaimed() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);
-            storage.directory().setAside(ORDERS, TOPIC);
+            storage.directory().setAside(ORDERS, TOPIC, DamagedLogQuarantine.Reason.DAMAGED);
             createLog(storage);
 
             UnclaimedLogPreserver.keep(storage, NO_DAMAGE, claimingOrders(), HostFixture.SELF);

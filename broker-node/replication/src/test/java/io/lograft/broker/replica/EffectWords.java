@@ -23,6 +23,7 @@ final class EffectWords {
                 "appends " + append.fromOffset() + "-" + (append.nextOffset() - 1);
             case ReplicaEffect.TruncateTo truncate -> "truncates to " + truncate.offset();
             case ReplicaEffect.StartOverAt start -> "starts over at " + start.offset();
+            case ReplicaEffect.InheritLogState inherit -> "inherit " + inherit.logState();
             case ReplicaEffect.RecordFlushMode record ->
                 "records flush.mode=" + record.mode().name().toLowerCase(Locale.ROOT);
             case ReplicaEffect.HighWatermarkChanged changed -> "the high watermark is " + changed.highWatermark();

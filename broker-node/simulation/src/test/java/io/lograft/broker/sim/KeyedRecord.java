@@ -70,7 +70,7 @@ public record KeyedRecord(long offset, String key, String value) {
         return found;
     }
 
-    boolean isTombstone() {
+    public boolean isTombstone() {
         return value == null;
     }
 

@@ -3,7 +3,9 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.lograft.broker.host.LogDirectoryRepairer;
 import io.lograft.broker.host.LogDirectoryScrubber;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -62,8 +64,8 @@ class ScrubScenarioTest {
 
             for (int broker = 1; broker <= 3; broker++) {
                 assertThat(AtomicFileIo.read(files(broker), FIRST)).isEqualTo(sound);
-                assertThat(scrub(broker).patches()).isPositive();
-                assertThat(scrub(broker).progress().damagedCount()).isZero();
+                assertThat(repairer(broker).patches()).isPositive();
+                assertThat(repairer(broker).damagedCount()).isZero();
             }
             assertThat(partition().partitionEpoch()).isEqualTo(epoch);
         });
@@ -77,26 +79,25 @@ class ScrubScenarioTest {
                 files(broker).flipBit(FIRST, 30, 0);
             }
             pass(4_000);
-            assertThat(List.of(1, 2, 3))
-                    .allMatch(broker -> scrub(broker).progress().damagedCount() == 1);
+            assertThat(List.of(1, 2, 3)).allMatch(broker -> repairer(broker).damagedCount() == 1);
 
             files(1).flipBit(FIRST, 30, 0);
-            cluster.await("the repairs", () -> scrub(2).patches() + scrub(3).patches() == 2);
+            cluster.await(
+                    "the repairs", () -> repairer(2).patches() + repairer(3).patches() == 2);
             assertThat(partition().partitionEpoch()).isEqualTo(epoch);
         });
     }
 
     @Test
-    void aFollowerWithAnUnreadableSegmentIsRefilled() {
+    void anUnreadableSegmentIsReplacedWhileItsFollowerStaysInSync() {
         tell(FAST, () -> {
             int follower = partition().leader() % 3 + 1;
+            int epoch = partition().partitionEpoch();
             files(follower).failReads(FIRST);
-
-            cluster.await("the loss", () -> partition().isr().size() == 2);
-            cluster.await("the refill", () -> partition().isr().size() == 3);
-            cluster.await(
-                    "the end of the alarm", () -> scrub(follower).progress().damagedCount() == 0);
-            assertThat(scrub(follower).findings()).isOne();
+            cluster.await("the repair", () -> repairer(follower).patches() == 1);
+            assertThat(repairer(follower).damagedCount()).isZero();
+            assertThat(repairer(follower).findings()).isOne();
+            assertThat(partition().partitionEpoch()).isEqualTo(epoch);
         });
     }
 
@@ -120,26 +121,40 @@ class ScrubScenarioTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
+        int scrubbedRuns = 0;
         for (long seed = 1; seed <= 6; seed++) {
             cluster = new SimCluster(seed, workload, Mutation.NONE, false);
             cluster.scrub(FAST);
-            Set<LogDirectoryScrubber> scrubs = new HashSet<>();
-            collect(scrubs);
+            Set<RepairService> services = new HashSet<>();
+            collect(services);
             cluster.run();
 
-            assertThat(scrubs).as("seed %d", seed).allMatch(scrub -> scrub.findings() == 0);
+            assertThat(services)
+                    .as("seed %d", seed)
+                    .flatMap(RepairService::repairers)
+                    .allMatch(repairer -> repairer.findings() == 0);
 
-            assertThat(scrubs.stream().anyMatch(scrub -> scrub.verifiedBytes() > 0))
-                    .isEqualTo(cluster.quorum().image().supports(Feature.SCRUB));
+            if (services.stream()
+                    .flatMap(service -> service.scrubs().stream())
+                    .anyMatch(scrub -> scrub.verifiedBytes() > 0)) {
+                assertThat(cluster.quorum().image().supports(Feature.SCRUB)).isTrue();
+                scrubbedRuns++;
+            } else if (cluster.quorum().image().supports(Feature.SCRUB)) {
+                // The faults may leave no time for a pass before the topic is replaced by an empty one.
+                assertThat(cluster.userPartitions())
+                        .as("seed %d", seed)
+                        .allMatch(partition -> cluster.checker().committedEnd(partition)
+                                == cluster.checker().logStart(partition));
+            }
         }
+        assertThat(scrubbedRuns).isGreaterThan(3);
     }
 
-    private void collect(Set<LogDirectoryScrubber> scrubs) {
+    private void collect(Set<RepairService> services) {
         cluster.machines().stream()
                 .filter(SimMachine::isRunning)
-                .forEach(machine ->
-                        scrubs.addAll(machine.process().member().scrubs().all()));
-        cluster.world().after(500, () -> collect(scrubs));
+                .forEach(machine -> services.add(machine.process().member().repairs()));
+        cluster.world().after(500, () -> collect(services));
     }
 
     private PartitionImage partition() {
@@ -151,7 +166,11 @@ class ScrubScenarioTest {
     }
 
     private LogDirectoryScrubber scrub(int broker) {
-        return cluster.process(broker).member().scrubs().all().getFirst();
+        return cluster.process(broker).member().repairs().scrubs().getFirst();
+    }
+
+    private LogDirectoryRepairer repairer(int broker) {
+        return cluster.process(broker).member().repairs().repairers().getFirst();
     }
 
     private void pass(long ms) {

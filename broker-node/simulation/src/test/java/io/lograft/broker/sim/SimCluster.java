@@ -632,7 +632,7 @@ public final class SimCluster {
     }
 
     /** For the processes that start from now on. */
-    void scrub(ScrubConfig config) {
+    public void scrub(ScrubConfig config) {
         scrub = config;
     }
 

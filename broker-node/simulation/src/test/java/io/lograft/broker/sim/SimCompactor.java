@@ -50,8 +50,10 @@ final class SimCompactor {
             return process.replicas().stream().map(ReplicaWatch::runtime).toList();
         }
         return process.member().registry().all().stream()
-                .filter(replica ->
-                        process.isAlive() && replica.log().compactionPlan(0, 0).isPresent())
+                .filter(replica -> process.isAlive()
+                        && replica.log()
+                                .compactionPlan(replica.view().highWatermark(), 0)
+                                .isPresent())
                 .sorted(Comparator.comparing(ReplicaRuntime::id))
                 .toList();
     }

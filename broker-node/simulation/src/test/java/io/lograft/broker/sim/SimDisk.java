@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One log directory's disk: files that lose in a power cut what was not forced. Outlives the processes. */
 public final class SimDisk implements ConfiguredLogDirectory {
     private static final String IDENTITY = "meta.properties";
+    private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     private static final String CLEAN = ".clean-shutdown";
     private static final String FAILED = "failed-boot-id";
 
@@ -41,6 +43,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
     private int boots = 1;
     private DiskOperationTimer timer;
     private int mounts = 1;
+    private UnaryOperator<FileStore> observer = UnaryOperator.identity();
 
     SimDisk(SimWorld world, Mutation mutation, String name, LongSupplier wallMs) {
         this.world = world;
@@ -59,7 +62,12 @@ public final class SimDisk implements ConfiguredLogDirectory {
         }
         return mutation == Mutation.FSYNC_SKIPPED || mutation == Mutation.DIRECTORY_SYNC_SKIPPED
                 ? new CarelessStore(files, mutation)
-                : mutation.ofJournal().map(mistake -> mistake.plantIn(files)).orElse(files);
+                : mutation.ofJournal().map(mistake -> mistake.plantIn(files)).orElseGet(() -> observer.apply(files));
+    }
+
+    /** Wraps the files for the processes that start from now on. */
+    public void observeBy(UnaryOperator<FileStore> wrapper) {
+        observer = wrapper;
     }
 
     @Override
@@ -195,13 +203,13 @@ public final class SimDisk implements ConfiguredLogDirectory {
     }
 
     /** The power goes in the middle of an operation soon. */
-    void losePowerSoon() {
+    public void losePowerSoon() {
         files.failAt(world.between(1, 60), FaultyFileStore.Fault.POWER_CUT);
     }
 
     /**
-     * Damages a sealed segment of a log that recovery has to scan: one that had been flushed, of which the next one's
-     * producer snapshot is the proof. Returns the place; empty where the disk has none such.
+     * Damages a flushed segment of a log, and destroys all behind the damage, so that the log's end is doubtful and its replica is
+     * lost. Returns the place; empty if the disk has no such segment. Damage that a replica survives has a simulation of its own.
      */
     Optional<String> flipBit(TopicPartition partition) throws IOException {
         String directory = partition.toString();
@@ -209,7 +217,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
             return Optional.empty();
         }
         String entry = partition.topic() + " " + partition.partition() + " ";
-        long recoveryPoint = CheckpointFile.read(files, "recovery-point-offset-checkpoint").stream()
+        long recoveryPoint = CheckpointFile.read(files, RECOVERY_POINTS).stream()
                 .flatMap(List::stream)
                 .filter(line -> line.startsWith(entry))
                 .mapToLong(line -> Long.parseLong(line.substring(entry.length())))
@@ -235,19 +243,36 @@ public final class SimDisk implements ConfiguredLogDirectory {
         if (candidates.isEmpty() || isTrusted || isToGo) {
             return Optional.empty();
         }
-        String path = path(directory, candidates.get(world.between(0, candidates.size() - 1)), ".log");
+        long base = candidates.get(world.between(0, candidates.size() - 1));
+        String path = path(directory, base, ".log");
         int position = world.between(0, (int) files.sizeBytes(path) - 1);
         if (isOutsideChecksum(path, position)) {
             return Optional.empty();
         }
         int bit = world.between(0, 7);
         files.flipBit(path, position, bit);
-        world.trace(() -> "bit " + bit + " of " + path + " at " + position + " is flipped");
+        files.cut(path, Math.min(position + 1, (int) files.sizeBytes(path) - 1));
+        deleteSegments(directory, entry, bases.subList(bases.indexOf(base) + 1, bases.size()));
+        world.trace(() -> "bit " + bit + " of " + path + " at " + position + " is flipped, and the rest is lost");
         return Optional.of(path + " at " + position);
     }
 
+    /** Deletes the last segments of a log, just after a checkpoint has recorded the flush of those before them. */
+    private void deleteSegments(String directory, String entry, List<Long> bases) throws IOException {
+        List<String> points =
+                new ArrayList<>(CheckpointFile.read(files, RECOVERY_POINTS).orElse(List.of()));
+        points.removeIf(line -> line.startsWith(entry));
+        points.add(entry + bases.getFirst());
+        files.clearFault();
+        CheckpointFile.replace(files, RECOVERY_POINTS, points);
+        for (long base : bases) {
+            files.delete(path(directory, base, ".log"));
+        }
+        files.syncDirectory(directory);
+    }
+
     /** For damage of a test's own choice. */
-    FaultyFileStore files() {
+    public FaultyFileStore files() {
         return files;
     }
 

@@ -54,7 +54,7 @@ public final class SimMachine {
         return process;
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return process != null;
     }
 
@@ -140,7 +140,7 @@ public final class SimMachine {
         gone.kill(silentMs);
     }
 
-    void losePower() {
+    public void losePower() {
         losePower(() -> world.chance(0.3) ? Loss.ALL : Loss.SOME);
     }
 

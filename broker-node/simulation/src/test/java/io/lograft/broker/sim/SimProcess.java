@@ -102,7 +102,7 @@ public final class SimProcess implements SimThreads.Processor {
                         BrokerMetrics.NONE,
                         (voters, stalled) -> {},
                         cause -> fatal = cause),
-                cluster.tenant().isPresent() ? BrokerReplicationStack.Interceptors.NONE : watch.interceptors());
+                cluster.tenant().map(SimTenant::interceptors).orElseGet(watch::interceptors));
         front = cluster.tenant().isPresent() ? Optional.empty() : Optional.of(new SimFront(cluster, this));
         transactions =
                 cluster.hasTransactions() ? Optional.of(new SimTransactionHost(cluster, this)) : Optional.empty();
@@ -153,7 +153,11 @@ public final class SimProcess implements SimThreads.Processor {
                 BrokerSessionConfig.Limits.STANDARD);
         return new BrokerReplicationStack.Settings(
                 session,
-                new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS),
+                new ReplicaDefaults(
+                        -1,
+                        cluster.tenant().map(tenant -> tenant.logDefaults(log)).orElse(log),
+                        ProduceRules.of(1 << 20),
+                        TopicTieredStorageConfig.DEFAULTS),
                 cluster.readsFromFollowers()
                         ? ReplicaSettings.DEFAULT.withReadsFromFollowers()
                         : ReplicaSettings.DEFAULT,
@@ -283,7 +287,7 @@ public final class SimProcess implements SimThreads.Processor {
     }
 
     /** Drains for so long at most, closes the logs, and ends. */
-    void stop(long patienceMs) {
+    public void stop(long patienceMs) {
         if (isStopping) {
             return;
         }

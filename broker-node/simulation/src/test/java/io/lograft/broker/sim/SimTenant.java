@@ -1,6 +1,8 @@
 package io.lograft.broker.sim;
 
 import io.grpc.BindableService;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.log.config.LogConfig;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -20,4 +22,14 @@ public interface SimTenant {
 
     /** A replica is about to compact the records below this offset. */
     void compacts(PartitionId partition, long end);
+
+    /** Returns the brokers' settings for logs, given those of the simulator. */
+    default LogConfig logDefaults(LogConfig usual) {
+        return usual;
+    }
+
+    /** Returns the hooks with which the tenant plants a mistake. */
+    default BrokerReplicationStack.Interceptors interceptors() {
+        return BrokerReplicationStack.Interceptors.NONE;
+    }
 }

@@ -27,7 +27,7 @@ public enum SimWorkload {
     /** Whatever a {@link SimTenant} brings. */
     OF_A_TENANT;
 
-    boolean hasRemoteStorage() {
+    public boolean hasRemoteStorage() {
         return this == TIERED || this == TIERED_TRANSACTIONS || this == BACKED_UP;
     }
 
@@ -43,7 +43,7 @@ public enum SimWorkload {
                 || this == FOLLOWER_TRANSACTIONS;
     }
 
-    boolean hasTransactions() {
+    public boolean hasTransactions() {
         return this == TRANSACTIONS
                 || this == TIERED_TRANSACTIONS
                 || this == COMPACTED_TRANSACTIONS

@@ -23,8 +23,8 @@ import java.util.List;
  * <p>Owned by: client loop.
  */
 public final class PartitionFetcher {
-    /** How often an authorization error is reported to the application, while the fetch is retried. */
-    public static final long DENIAL_AGAIN_MS = 5_000;
+    /** How often an error that {@link #needsOperator} is reported to the application, while the fetch is retried. */
+    public static final long REPORT_AGAIN_MS = 5_000;
 
     private static final int NO_LEADER = -1;
     private static final int FAILURES_TO_SUSPECT = 4;
@@ -50,7 +50,7 @@ public final class PartitionFetcher {
     private int lastReadEpoch = -1;
     private long number;
     private int failures;
-    private long nextDenialMs = Long.MIN_VALUE;
+    private long nextReportMs = Long.MIN_VALUE;
     private long blockedUntilMs = Long.MIN_VALUE;
 
     /**
@@ -62,6 +62,11 @@ public final class PartitionFetcher {
     public PartitionFetcher(LogStartOrEnd outOfRange, long firstNumber) {
         this.outOfRange = outOfRange;
         this.number = firstNumber;
+    }
+
+    /** Returns true for an error that the application must see, and after which reading resumes once an operator has acted. */
+    public static boolean needsOperator(ErrorCode code) {
+        return code.isDenial() || code == ErrorCode.RECORDS_DAMAGED;
     }
 
     /** Number of the newest assignment; data with another one are to be dropped. */
@@ -190,16 +195,18 @@ public final class PartitionFetcher {
         }
         assignedTo = NO_LEADER; // The leader has forgotten the partition already.
         ErrorCode code = refused.failure().code();
-        if (code.isRetriable()) {
+        if (code == ErrorCode.RECORDS_DAMAGED) {
+            readFailures.reportUntilCleared(refused.failure());
+        } else if (code.isRetriable()) {
             readFailures.fetchFailed(refused.failure(), nowMs);
         } else {
             readFailures.clear();
         }
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE && outOfRange != null) {
             lookUp(SeekTarget.at(outOfRange), effects);
-        } else if (code.isRetriable() || code.isDenial()) {
-            if (code.isDenial() && nowMs >= nextDenialMs) {
-                nextDenialMs = nowMs + DENIAL_AGAIN_MS;
+        } else if (code.isRetriable() || needsOperator(code)) {
+            if (needsOperator(code) && nowMs >= nextReportMs) {
+                nextReportMs = nowMs + REPORT_AGAIN_MS;
                 effects.add(new PartitionFetcherEffect.Report(refused.failure()));
             }
             state = State.WAITING;

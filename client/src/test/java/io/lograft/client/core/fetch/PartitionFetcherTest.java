@@ -75,6 +75,25 @@ class PartitionFetcherTest {
     }
 
     @Test
+    void aDamagedRangeIsReportedRepeatedlyAndRetriedAtTheSameOffset() {
+        Failure damaged = new Failure(ErrorCode.RECORDS_DAMAGED, "offsets 100 to 109 are damaged");
+        PartitionFetcher reader = new PartitionFetcher(LogStartOrEnd.LATEST, 0);
+        List<PartitionFetcherEffect> effects = new ArrayList<>();
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
+
+        for (long nowMs : List.of(0L, 2_000L, PartitionFetcher.REPORT_AGAIN_MS)) {
+            reader.on(new PartitionFetcherEvent.Refused(reader.number(), damaged), nowMs, effects);
+            reader.on(PartitionFetcherEvent.Wake.INSTANCE, nowMs + 1_000, effects);
+            assertThat(effects).endsWith(new PartitionFetcherEffect.Assign(1, 100, 5, -1, reader.number()));
+        }
+
+        assertThat(effects)
+                .filteredOn(new PartitionFetcherEffect.Report(damaged)::equals)
+                .hasSize(2);
+    }
+
+    @Test
     void aFailedSearchByTimeIsKnownUntilTheReaderSeeks() {
         Failure missing = new Failure(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "the object a.log is missing");
         PartitionFetcher reader = new PartitionFetcher(null, 0);

@@ -19,7 +19,7 @@ import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.host.LogDirectoryRegistry;
-import io.lograft.broker.host.ScrubService;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.scrub.ScrubConfig;
@@ -116,7 +116,7 @@ public final class BrokerReplicationStack {
     private final LogDirectoryRegistry hosts;
     private final HostedReplicas replicas;
     private final DirectoryMoveScheduler moves;
-    private final ScrubService scrubs;
+    private final RepairService repairs;
     private final BrokerStartup startup;
     private final PeerReachabilityMonitor links;
     private final BrokerHealthSampler vitals;
@@ -163,12 +163,12 @@ public final class BrokerReplicationStack {
         vitals = new BrokerHealthSampler(loop, environment.storages(), loops.all(), links);
         session.reportVitalsFrom(vitals::sample);
 
-        scrubs = new ScrubService(
-                new ScrubService.Context(session, loop, hosts, peers),
+        repairs = new RepairService(
+                new RepairService.Context(session, loop, hosts, peers),
                 environment.threads(),
                 settings.maintenance().scrub());
-        followers.verifyBy(scrubs::verify);
-        replicas.repairBy(scrubs::offer);
+        followers.verifyBy(repairs::verify);
+        replicas.repairBy(repairs);
         ReplicaMetadataApplier feed = new ReplicaMetadataApplier(self, replicas, settings.defaults());
         startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
         relay.attach(startup);
@@ -221,12 +221,12 @@ public final class BrokerReplicationStack {
         vitals.start();
         startup.begin(settings.defaults().log(), mayJoin);
         loop.scheduleEvery(settings.maintenance().checkpointMs(), hosts::checkpoint);
-        scrubs.start();
+        repairs.start();
     }
 
     /** Ends moves and replication, and closes the logs; to be called after {@link BrokerSession#drain}. */
     public CompletableFuture<Void> stopCleanly() {
-        scrubs.stop();
+        repairs.stop();
         moves.close();
         leaders.close();
         return replicas.stopCleanly();
@@ -290,7 +290,7 @@ public final class BrokerReplicationStack {
         return vitals;
     }
 
-    public ScrubService scrubs() {
-        return scrubs;
+    public RepairService repairs() {
+        return repairs;
     }
 }

@@ -94,7 +94,7 @@ final class BrokerStartup implements MetadataImageListener {
         readiness.recovering(replicas.recovered());
         replicas.recovered()
                 .thenAccept(found -> LOG.info(
-                        "{} logs are recovered, {} are damaged, after {} ms",
+                        "{} logs are recovered, {} are lost, after {} ms",
                         found.values().stream()
                                 .mapToInt(directory -> directory.logs().size())
                                 .sum(),

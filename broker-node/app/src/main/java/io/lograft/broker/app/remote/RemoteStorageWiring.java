@@ -95,6 +95,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
                         .orElse(Math.max(CACHE_BYTES_MIN, MemoryBudgetCategory.REMOTE_CACHE.bytesOfThisProcess())),
                 downloadThrottle,
                 loop);
+        member.repairs().readBucketBy(reads.repairs()::read);
         register(metrics);
         metrics.register(
                 Metric.REMOTE_DELETED_TOPICS_WAITING, () -> session.image().sealedTopicCount());

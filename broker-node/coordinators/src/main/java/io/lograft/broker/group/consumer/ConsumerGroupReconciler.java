@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Moves the members of a consumer group towards their target assignments (KIP-848), and appends the changes to the
@@ -57,6 +58,7 @@ final class ConsumerGroupReconciler {
 
     void loaded(GroupContext context) {
         members.loaded();
+        removeSecondOwners(context);
         target = TargetAssignment.of(states(), context.topics());
         for (ConsumerGroupMember member : members.view()) {
             member.holdsAllSince(0);
@@ -69,6 +71,22 @@ final class ConsumerGroupReconciler {
             change.append();
         }
         reconcileWaiting(context);
+    }
+
+    /**
+     * Removes the members that hold another member's partition, so that they join again. The log can lack a revocation after a
+     * damaged range was given up.
+     */
+    private void removeSecondOwners(GroupContext context) {
+        Change change = new Change(context);
+        for (ConsumerGroupMember member : members.view()) {
+            if (Stream.concat(member.assigned().stream(), member.revoking().stream())
+                    .anyMatch(partition -> !members.isFreeFor(member.id(), partition))) {
+                change.raiseEpoch();
+                change.remove(member.id());
+            }
+        }
+        change.append();
     }
 
     /**

@@ -185,7 +185,11 @@ final class QueueLogScanner {
                     && lane.searchFrom <= offset
                     && lane.stoppedAt < 0
                     && dueMs(batch, index) == 0;
-            if (isAwaited && hasRoom(lane, offset)) {
+            if (isAwaited && unfinished.records().isOpen(offset)) {
+                // The key's count is from an outdated page, because a damaged range of the store was given up.
+                lanes.count(lane, -1);
+                lane.lastOpened = offset;
+            } else if (isAwaited && hasRoom(lane, offset)) {
                 lanes.count(lane, -1);
                 lane.lastOpened = offset;
                 unfinished.open(offset, lane.keyHash, 0, wallMs);

@@ -31,6 +31,9 @@ final class BrokerQueueWorkerSessionRuntime extends QueueLeaseHolder implements 
     /** Owned by: the queue's loop. */
     private int turn;
 
+    /** When a damaged range may next end this worker's wait. Owned by: the queue's loop. */
+    long nextDamageReportMs = Long.MIN_VALUE;
+
     BrokerQueueWorkerSessionRuntime(
             QueueContext context, String queueName, String member, QueueWorkerKind kind, Listener listener) {
         super(member, kind);

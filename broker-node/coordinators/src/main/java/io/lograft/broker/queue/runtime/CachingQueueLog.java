@@ -9,6 +9,7 @@ import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchReader;
@@ -59,7 +60,7 @@ final class CachingQueueLog implements QueuePartitionLogView {
 
     private long preparingOffset;
     private long preparingSinceMs;
-    private String failure = "";
+    private Optional<Failure> failure = Optional.empty();
     private long failedAtMs;
 
     CachingQueueLog(QueueContext context, ReplicaRuntime partition, int leaderEpoch, EventLoop loop, Runnable wake) {
@@ -120,7 +121,7 @@ final class CachingQueueLog implements QueuePartitionLogView {
     }
 
     private void read(long offset) {
-        boolean isBackingOff = !failure.isEmpty() && loop.clock().nowMs() < failedAtMs + RETRY_BACKOFF_MS;
+        boolean isBackingOff = failure.isPresent() && loop.clock().nowMs() < failedAtMs + RETRY_BACKOFF_MS;
         if (isBackingOff || (preparing != null && preparingOffset == offset)) {
             return;
         }
@@ -173,9 +174,9 @@ final class CachingQueueLog implements QueuePartitionLogView {
         cursor.close();
         failure = cursor.refusal()
                 .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR
+                        || refused.code() == ErrorCode.RECORDS_DAMAGED
                         || refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE)
-                .map(refused -> "the log cannot be read: " + refused.message())
-                .orElse("");
+                .map(refused -> refused.failure());
         failedAtMs = loop.clock().nowMs();
     }
 
@@ -216,7 +217,15 @@ final class CachingQueueLog implements QueuePartitionLogView {
 
     /** Why the last read failed; empty if it did not. */
     String blockedReason() {
-        return failure;
+        return failure.map(cause -> "the log cannot be read: " + cause.message())
+                .orElse("");
+    }
+
+    /** Returns the error of the last read, if it met a damaged range that has not been deleted since. */
+    Optional<Failure> damage() {
+        return failure.filter(cause -> cause.detail(Failure.DAMAGED_END_OFFSET)
+                .filter(end -> Long.parseLong(end) > startOffset())
+                .isPresent());
     }
 
     void close() {

@@ -15,6 +15,7 @@ import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
 import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -193,6 +194,11 @@ final class QueuePartitionRuntime {
     /** Returns true if no write is in flight, so that the state can be unloaded. */
     boolean isIdle() {
         return writer.isIdle() && deadLetters.isIdle();
+    }
+
+    /** See {@link CachingQueueLog#damage}. */
+    Optional<Failure> damage() {
+        return log.damage();
     }
 
     String blockedReason(QueueClockReading time) {

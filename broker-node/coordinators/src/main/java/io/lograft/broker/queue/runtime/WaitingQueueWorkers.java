@@ -11,6 +11,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,9 @@ import java.util.function.Consumer;
 final class WaitingQueueWorkers {
     /** How long a worker that was notified of work is expected to fetch it. */
     private static final long NOTICE_MS = 50;
+
+    /** How often a damaged range ends the wait of a worker. Some clients repeat a failed request without a pause. */
+    private static final long DAMAGE_REPORT_MS = 1_000;
 
     /** A waiting request. One for zero records only looks for partitions that have work. */
     private static final class PendingAcquire {
@@ -59,6 +63,9 @@ final class WaitingQueueWorkers {
     /** The partitions that have nothing more to give in this round. */
     private final Set<PartitionId> exhausted = new HashSet<>();
 
+    /** The errors of the partitions that had nothing to give in this round because of a damaged range. */
+    private final Map<PartitionId, Failure> damaged = new HashMap<>();
+
     WaitingQueueWorkers(QueueScheduler queue, EventLoop loop) {
         this.queue = queue;
         this.loop = loop;
@@ -87,6 +94,7 @@ final class WaitingQueueWorkers {
         // A call that does not wait gets its one try, even if the worker's next call comes in the same turn.
         boolean isUntried = wait.timer == null && wait.demand.waitMs() <= 0 && !worker.isClosed();
         exhausted.clear();
+        damaged.clear();
         finish(wait, isUntried ? gather(wait, queue.time()) : List.of());
     }
 
@@ -100,6 +108,7 @@ final class WaitingQueueWorkers {
     /** Returns in how many milliseconds it has to run again, even if nothing happens. */
     long serve(QueueClockReading time) {
         exhausted.clear();
+        damaged.clear();
         notified.values().removeIf(untilMs -> untilMs <= time.nowMs());
         for (PendingAcquire wait : List.copyOf(waits.values())) {
             List<QueueAcquireResult> response = wait.worker.isClosed() ? List.of() : gather(wait, time);
@@ -115,7 +124,8 @@ final class WaitingQueueWorkers {
                 wait.timer = loop.schedule(Math.min(waitMs, Integer.MAX_VALUE), () -> end(wait.worker));
             }
         }
-        return notified.isEmpty() ? Long.MAX_VALUE : notified.firstEntry().getValue() - time.nowMs();
+        long idleMs = damaged.isEmpty() ? Long.MAX_VALUE : DAMAGE_REPORT_MS;
+        return notified.isEmpty() ? idleMs : notified.firstEntry().getValue() - time.nowMs();
     }
 
     private List<QueueAcquireResult> gather(PendingAcquire wait, QueueClockReading time) {
@@ -150,8 +160,7 @@ final class WaitingQueueWorkers {
                 }
                 QueueAcquireResult acquired = new QueueAcquireResult(
                         id,
-                        ErrorCode.NONE,
-                        "",
+                        new Failure(ErrorCode.NONE, ""),
                         grant.batches(),
                         grant.ranges(),
                         queue.policy().leaseMs(),
@@ -162,10 +171,30 @@ final class WaitingQueueWorkers {
                 bytes += acquired.sizeBytes();
             }
         }
+        if (!damaged.isEmpty()) {
+            reportDamage(wait, time, response);
+        }
         if (demand.recordsMax() == 0 && !response.isEmpty()) {
             notified.putLast(wait.worker, time.nowMs() + NOTICE_MS);
         }
         return response;
+    }
+
+    /** Adds the errors of damaged partitions, if the response is sent anyway or the worker has not had them recently. */
+    private void reportDamage(PendingAcquire wait, QueueClockReading time, List<QueueAcquireResult> response) {
+        if (response.isEmpty() && time.nowMs() < wait.worker.nextDamageReportMs) {
+            return;
+        }
+        for (PartitionId id : wait.demand.partitions()) {
+            if (damaged.containsKey(id)
+                    && response.stream().noneMatch(part -> part.partition().equals(id))) {
+                response.add(QueueAcquireResult.refused(id, damaged.get(id)));
+                // A worker that only looks for work gets the error when it asks for records.
+                if (wait.demand.recordsMax() > 0) {
+                    wait.worker.nextDamageReportMs = time.nowMs() + DAMAGE_REPORT_MS;
+                }
+            }
+        }
     }
 
     /** Returns the loaded partition, or null if it cannot lease records now. Adds any error to the response. */
@@ -205,6 +234,7 @@ final class WaitingQueueWorkers {
 
     /** {@code isForAll} is false if the partition may only have had nothing that fits into this answer. */
     private void noteEmpty(PartitionId id, QueuePartitionRuntime loaded, boolean isForAll) {
+        loaded.damage().ifPresent(failure -> damaged.put(id, failure));
         if (isForAll) {
             exhausted.add(id);
         }

@@ -4,6 +4,7 @@ import static io.lograft.broker.group.consumer.Coordinator.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -42,6 +43,25 @@ class CoordinatorChangeTest {
             assertThat(client.epoch).isEqualTo(epoch);
         }
         assertThat(coordinator.log()).hasSize(records);
+    }
+
+    @Test
+    void aRevocationThatTheLogHasLostLeavesNoPartitionWithTwoOwners() {
+        Client one = new Client(coordinator, "m1", "a").join();
+        int kept = coordinator.log().size();
+        Client two = new Client(coordinator, "m2", "a").join();
+        one.settle();
+        two.settle();
+        coordinator
+                .log()
+                .subList(kept, coordinator.log().size())
+                .removeIf(record -> record instanceof GroupRecord.ConsumerMember member
+                        && member.memberId().equals("m1"));
+
+        coordinator.changeCoordinator();
+
+        assertThat(one.refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER);
+        assertThat(two.beat().owned).hasSize(5);
     }
 
     @Test

@@ -70,6 +70,23 @@ final class KeyOrderTest {
     }
 
     @Test
+    void aPageWhoseRemovalTheStoreHasLostOnlyRepeatsRecords() {
+        queue.log.appendMany(1_000, index -> "a");
+        queue.settle(one, QueueSettlement.Kind.ACCEPT, queue.take(one, 1));
+        ByteBuffer outdated = queue.pages.get(0L);
+        for (int i = 1; i < 990; i++) {
+            queue.settle(one, QueueSettlement.Kind.ACCEPT, queue.take(one, 1));
+        }
+        queue.write();
+        queue.pages.put(0L, outdated);
+
+        queue.failOver();
+
+        assertThat(queue.drain(two))
+                .isEqualTo(LongStream.range(1, 1_000).boxed().toList());
+    }
+
+    @Test
     void aKeyIsFreeOnlyOnceItsAcceptanceIsStored() {
         queue.log.append("a", "a");
         queue.isStoring = false;

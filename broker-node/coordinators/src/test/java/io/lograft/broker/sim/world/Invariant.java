@@ -106,6 +106,18 @@ public enum Invariant {
     /** After a sweep the bucket has only what the manifests name. */
     NO_LEFTOVERS,
 
+    // ---- expiry
+    /** No leader serves a record beyond the upper bound of retention (P7). */
+    EXPIRED_IN_TIME,
+    /** No file of an in-sync replica has a record beyond the upper bound for its bytes (P7). */
+    ERASED_IN_TIME,
+    /** Each in-sync replica knows the producers that have not expired. */
+    PRODUCERS_KEPT,
+    /** No in-sync replica knows a producer that has long expired, however new the replica is. */
+    PRODUCERS_EXPIRE,
+    /** The number of segments depends on the settings, and not on the records' timestamps. */
+    FEW_SEGMENTS,
+
     // ---- sick brokers
 
     /** While enough healthy replicas reach each other, writes and transactions go on within a bound. */
@@ -114,6 +126,16 @@ public enum Invariant {
     FEW_MOVES,
     /** A broker that is well again loses its verdicts. */
     VERDICTS_END,
+
+    // ---- damaged files
+    /** A broker never destroys the last intact copy of a record. */
+    LAST_COPY_KEPT,
+    /** Each record with an intact copy is read again without an operator, and all replicas become whole. */
+    DAMAGE_HEALS,
+    /** A reader passes a damaged record only after an operator has given up that very record. */
+    DAMAGE_NOT_SKIPPED,
+    /** A range without an intact copy stops neither writes nor a new replica. */
+    LOSS_STOPS_NOTHING,
 
     // ---- restores
     /** A restore brings back each topic of the backup, and each partition up to its last upload. */

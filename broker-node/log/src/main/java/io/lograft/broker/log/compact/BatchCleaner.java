@@ -88,6 +88,26 @@ public final class BatchCleaner {
         }
     }
 
+    /**
+     * Takes the next batch of a run that only erases the records below an offset. Later batches keep their bounds, and markers
+     * stay. Aborted batches lose their records, because the new segment has no index of aborts.
+     */
+    public <X extends Exception> void erase(BatchHeader header, ByteBuffer bytes, long belowOffset, Sink<X> sink)
+            throws X {
+        recordsRead += header.recordCount();
+        boolean isErased = header.nextOffset() <= belowOffset && !header.isControl();
+        if (isErased && !header.isTransactional()) {
+            drop(header, sink);
+        } else if (header.recordCount() > 0
+                && (isErased || inputs.transactions().isAborted(header))) {
+            changes++;
+            ByteBuffer empty = BatchRewriter.empty(header);
+            keep(BatchHeader.read(empty, 0), empty, sink);
+        } else {
+            keep(header, bytes, sink);
+        }
+    }
+
     private <X extends Exception> void takeControl(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         Optional<TransactionMarker> marker = TransactionMarker.read(bytes, bytes.position());
         if (marker.isEmpty() || inputs.transactions().isNeeded(marker.get())) {

@@ -19,8 +19,23 @@ public final class CompactionPolicy {
      * @param dirtyBytes size of the log between the two offsets
      * @param lagMs age of the oldest record between them, 0 if there is none
      * @param isDue true if it should be done now
+     * @param eraseBelow if positive, the run compacts no keys, and only erases the records below this offset
      */
-    public record Plan(long dirtyFrom, long end, long cleanBytes, long dirtyBytes, long lagMs, boolean isDue) {
+    public record Plan(
+            long dirtyFrom, long end, long cleanBytes, long dirtyBytes, long lagMs, boolean isDue, long eraseBelow) {
+        public Plan(long dirtyFrom, long end, long cleanBytes, long dirtyBytes, long lagMs, boolean isDue) {
+            this(dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue, 0);
+        }
+
+        /** Plans to erase a log's first segment below the log start. */
+        public static Plan ofErasure(CompactionSegmentInfo first, long logStartOffset) {
+            return new Plan(first.nextOffset(), first.nextOffset(), first.sizeBytes(), 0, 0, true, logStartOffset);
+        }
+
+        public boolean isErasure() {
+            return eraseBelow > 0;
+        }
+
         /** Share of the log up to the end that is dirty; 0 for nothing. */
         public double dirtyRatio() {
             long all = cleanBytes + dirtyBytes;

@@ -30,6 +30,15 @@ public final class AtomicFileIo {
         }
     }
 
+    /** Reads a file whose content has a checksum. An unreadable one yields no bytes, so it counts as damaged like any other. */
+    public static byte[] readOrEmpty(FileStore store, String path) throws IOException {
+        try {
+            return read(store, path);
+        } catch (DiskFault.UnreadableException damaged) {
+            return new byte[0];
+        }
+    }
+
     /**
      * Replaces a file durably and in one step: whatever happens, it has its old content or all of the new one. Costs
      * two fsyncs. One thread at a time per path.

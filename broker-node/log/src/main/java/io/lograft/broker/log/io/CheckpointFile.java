@@ -1,6 +1,7 @@
 package io.lograft.broker.log.io;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -23,12 +24,20 @@ public final class CheckpointFile {
         if (!store.exists(path)) {
             return Optional.empty();
         }
-        return parse(new String(AtomicFileIo.read(store, path), StandardCharsets.UTF_8));
+        return parse(new String(AtomicFileIo.readOrEmpty(store, path), StandardCharsets.UTF_8));
     }
 
     /** Replaces the file durably and in one step. */
     public static void replace(FileStore store, String path, List<String> entries) throws IOException {
         AtomicFileIo.replace(store, path, format(entries).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Replaces the file in one step. A power failure may bring the old content back, or damage the file. */
+    public static void replaceWithoutFsync(FileStore store, String path, List<String> entries) throws IOException {
+        try (LogFile file = store.open(path + ".tmp", FileStore.OpenMode.REPLACE)) {
+            file.write(0, ByteBuffer.wrap(format(entries).getBytes(StandardCharsets.UTF_8)));
+        }
+        store.rename(path + ".tmp", path);
     }
 
     static String format(List<String> entries) {

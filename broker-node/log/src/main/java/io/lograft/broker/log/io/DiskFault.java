@@ -8,6 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Classifies a failed file operation as a full disk, a failure of one file, or a failure of the whole log directory. A
@@ -37,8 +38,11 @@ public enum DiskFault {
     static final class UnreadableException extends IOException {
         private static final long serialVersionUID = 1L;
 
+        private final String path;
+
         UnreadableException(String path, String reason, IOException cause) {
             super(path + " cannot be read: " + reason, cause);
+            this.path = path;
         }
     }
 
@@ -82,5 +86,14 @@ public enum DiskFault {
     /** Returns true if the failure is a missing file permission, which casts no doubt on earlier writes. */
     public static boolean isPermissionDenied(Throwable failed) {
         return failed instanceof AccessDeniedException;
+    }
+
+    /** Returns the path of the file whose content is lost, if the failure is a failed read or a missing file. */
+    public static Optional<String> unreadableFile(IOException failed) {
+        return switch (failed) {
+            case UnreadableException unreadable -> Optional.of(unreadable.path);
+            case NoSuchFileException missing -> Optional.ofNullable(missing.getFile());
+            default -> Optional.empty();
+        };
     }
 }

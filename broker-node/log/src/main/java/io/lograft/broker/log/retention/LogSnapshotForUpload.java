@@ -3,6 +3,7 @@ package io.lograft.broker.log.retention;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.log.state.AppendTimes;
 import java.util.List;
 
 /**
@@ -26,7 +27,9 @@ public record LogSnapshotForUpload(
         CleanupConfig cleanup,
         TopicTieredStorageConfig tier,
         boolean isClockSound,
-        long heldFrom) {
+        long heldFrom,
+        AppendTimes appendTimes,
+        long segmentMs) {
 
     public long sizeBytes() {
         return segments.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();

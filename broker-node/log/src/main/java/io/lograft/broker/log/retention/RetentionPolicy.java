@@ -25,6 +25,9 @@ public final class RetentionPolicy {
     /** The least time that a segment stays after its last append, unless the retention time is shorter. */
     public static final long GRACE_MS = 24L * 60 * 60 * 1000;
 
+    /** Erasing rewrites the rest of a file. This limits how often a record is written again, whatever segment.ms is. */
+    private static final int ERASURES_PER_RETENTION = 16;
+
     private RetentionPolicy() {}
 
     /**
@@ -46,7 +49,7 @@ public final class RetentionPolicy {
                     retention.bytes() >= 0 && !isActive && sizeBytes - segment.sizeBytes() >= retention.bytes();
             boolean isOld = retention.ms() >= 0
                     && nowMs.isPresent()
-                    && isOld(segment, lastAppends[i], retention.ms(), nowMs.getAsLong());
+                    && expiredForMs(segment.maxTimestampMs(), lastAppends[i], retention.ms(), nowMs.getAsLong()) >= 0;
             boolean isEmpty = segment.nextOffset() == segment.baseOffset();
             if (isEmpty || segment.nextOffset() > highWatermark || !(isSurplus || isOld)) {
                 break;
@@ -63,7 +66,7 @@ public final class RetentionPolicy {
         long bound = Long.MAX_VALUE;
         for (int i = latest.length - 1; i >= 0; i--) {
             SegmentRetentionInfo segment = segments.get(i);
-            if (segment.sizeBytes() > 0) {
+            if (segment.nextOffset() > segment.baseOffset()) {
                 bound = Math.min(bound, segment.lastAppendMs());
             }
             latest[i] = bound;
@@ -71,9 +74,18 @@ public final class RetentionPolicy {
         return latest;
     }
 
-    private static boolean isOld(SegmentRetentionInfo segment, long lastAppendMs, long retentionMs, long nowMs) {
-        boolean isBelievable = segment.maxTimestampMs() >= 0 && segment.maxTimestampMs() <= nowMs;
-        long newestMs = isBelievable ? segment.maxTimestampMs() : lastAppendMs;
-        return nowMs - newestMs >= retentionMs && nowMs - lastAppendMs >= Math.min(retentionMs, GRACE_MS);
+    /** Returns for how long a segment or batch has been expired, which is negative if it must be kept. */
+    static long expiredForMs(long maxTimestampMs, long lastAppendMs, long retentionMs, long nowMs) {
+        if (lastAppendMs > nowMs) {
+            return -1;
+        }
+        boolean isBelievable = maxTimestampMs >= 0 && maxTimestampMs <= nowMs;
+        long newestMs = isBelievable ? maxTimestampMs : lastAppendMs;
+        return Math.min(nowMs - newestMs - retentionMs, nowMs - lastAppendMs - Math.min(retentionMs, GRACE_MS));
+    }
+
+    /** Returns for how long the bytes of expired records may stay in a file that also has newer records. */
+    public static long eraseDelayMs(long retentionMs, long segmentMs) {
+        return Math.max(segmentMs, retentionMs / ERASURES_PER_RETENTION);
     }
 }

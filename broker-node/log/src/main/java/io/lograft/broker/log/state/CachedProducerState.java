@@ -22,14 +22,15 @@ final class CachedProducerState {
     long openOffset = NONE;
     long openedMs = NONE;
     long timestampMs;
-    /** When its last batch or marker was appended here. */
+    /** When its last batch or marker was appended to the partition. */
     long appendedMs;
     /** The sort key in the expiry queue, which appends do not change. */
     long queuedMs;
     /** Breaks ties between producers with the same time, as all have after a replay. */
     long queuedOffset;
 
-    boolean isQueued;
+    /** The queue that it is in; null before it is queued, and after it was removed. */
+    ProducerExpiryQueue queue;
 
     CachedProducerState(long id) {
         this.id = id;

@@ -20,14 +20,27 @@ final class ProducerExpiryQueue {
 
     private PriorityQueue<CachedProducerState> queue = new PriorityQueue<>(1, OLDEST_FIRST);
 
+    /** How many elements of the queue were removed. They leave it in bulk, because finding one takes linear time. */
+    private int removedCount;
+
     void add(CachedProducerState producer) {
+        producer.queue = this;
         producer.queuedMs = producer.appendedMs;
         producer.queuedOffset = producer.lastOffset();
         queue.add(producer);
     }
 
+    void remove(CachedProducerState producer) {
+        producer.queue = null;
+        removedCount++;
+        if (removedCount > size()) {
+            queue.removeIf(each -> each.queue == null);
+            removedCount = 0;
+        }
+    }
+
     int size() {
-        return queue.size();
+        return queue.size() - removedCount;
     }
 
     /**
@@ -38,9 +51,11 @@ final class ProducerExpiryQueue {
     void expire(
             long beforeMs, int keptCount, Consumer<CachedProducerState> expired, Consumer<CachedProducerState> active) {
         List<CachedProducerState> open = new ArrayList<>();
-        while (!queue.isEmpty() && queue.size() + open.size() > keptCount && queue.element().queuedMs < beforeMs) {
+        while (!queue.isEmpty() && size() + open.size() > keptCount && queue.element().queuedMs < beforeMs) {
             CachedProducerState producer = queue.remove();
-            if (producer.isOpen()) {
+            if (producer.queue == null) {
+                removedCount--;
+            } else if (producer.isOpen()) {
                 open.add(producer);
             } else if (producer.appendedMs > producer.queuedMs || producer.lastOffset() > producer.queuedOffset) {
                 active.accept(producer);

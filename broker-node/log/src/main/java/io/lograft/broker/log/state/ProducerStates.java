@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * The state of a partition's idempotent producers, like Kafka's ProducerStateManager: each producer's epoch and last
- * five batches, so that a retry is recognized (invariant R7). The state is derived from the log, except for the local
+ * five batches, so that a retry is recognized (invariant R7). The state is derived from the log, except for the
  * append times, which are used only for expiry. Does no I/O. Owned by: partition loop.
  *
  * <p>An unknown producer's batch is accepted if it starts at sequence 0, or is the producer's oldest unacknowledged
@@ -105,7 +105,7 @@ public final class ProducerStates {
             return distance(firstSequence, lastSequence);
         }
 
-        long firstOffset() {
+        public long firstOffset() {
             return lastOffset - lastOffsetDelta();
         }
     }
@@ -276,8 +276,7 @@ public final class ProducerStates {
     }
 
     private void queueIfNew(CachedProducerState producer) {
-        if (!producer.isQueued) {
-            producer.isQueued = true;
+        if (producer.queue == null) {
             queue(producer);
         }
     }
@@ -372,6 +371,22 @@ public final class ProducerStates {
         expire(queue, Long.MAX_VALUE, queue.size() - Math.ceilDiv(queue.size(), parts));
     }
 
+    /** Forgets a producer, unless it has an open transaction. */
+    public void expireNow(long producerId) {
+        CachedProducerState producer = producers.get(producerId);
+        if (producer != null && !producer.isOpen()) {
+            producers.remove(producerId);
+            producer.queue.remove(producer);
+        }
+    }
+
+    /** Returns the time of the last append, by id, of each producer that may have a batch or marker from an offset on. */
+    public Map<Long, Long> appendTimesFrom(long offset) {
+        return producers.values().stream()
+                .filter(producer -> producer.isTransactional() || producer.lastOffset() >= offset)
+                .collect(Collectors.toMap(producer -> producer.id, producer -> producer.appendedMs));
+    }
+
     /** How many producers have a lasting name. */
     public int namedCount() {
         return namedExpiry.size();
@@ -427,6 +442,20 @@ public final class ProducerStates {
      */
     public long lastStableOffset(long highWatermark) {
         return unstable.stabilize(highWatermark);
+    }
+
+    /** Closes the open transactions without an outcome, because their markers may be unreadable. */
+    public void forgetOpenTransactions() {
+        unstable.open().forEach(producer -> {
+            producer.openOffset = NONE;
+            producer.openedMs = NONE;
+        });
+        unstable.open().clear();
+    }
+
+    /** Adds the unstable transactions that other states have seen ending below the offset at which these were loaded. */
+    public void addEndedBelow(ProducerStates other, long offset) {
+        unstable.addEndedBelow(other.unstable, offset);
     }
 
     /** Takes from other states which transactions have ended, below an offset, and are not stable yet. */

@@ -3,6 +3,7 @@ package io.lograft.broker.log.state;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -60,5 +61,12 @@ final class UnstableTransactions {
         ended.clear();
         firstOffsetsOfEnded.clear();
         other.ended.stream().filter(each -> each.markerOffset() < endOffset).forEach(this::add);
+    }
+
+    /** Puts another's ended transactions whose markers lie below an offset before these. */
+    void addEndedBelow(UnstableTransactions other, long offset) {
+        List<Ended> later = List.copyOf(ended);
+        takeEnded(other, offset);
+        later.forEach(this::add);
     }
 }

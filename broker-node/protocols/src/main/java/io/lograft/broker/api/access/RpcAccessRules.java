@@ -16,6 +16,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.ControllerMutationCosts;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
+import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
@@ -361,6 +362,13 @@ final class RpcAccessRules {
                 .changesMetadata();
         users(OperationsServiceGrpc.getListPolicyViolationsMethod()).filtersResponse(ResponseAclFilters::violations);
         users(OperationsServiceGrpc.getUpgradeMetadataMethod()).onCluster(ALTER);
+        users(OperationsServiceGrpc.getGiveUpRangeMethod()).checks((call, request) -> {
+            if (InternalTopic.named(request.getTopic()).isPresent()) {
+                call.require(ALTER, Resource.CLUSTER, request);
+            } else {
+                call.require(DELETE, Resource.topic(request.getTopic()), request);
+            }
+        });
         // A backup has the hashes of all passwords.
         users(OperationsServiceGrpc.getSaveMetadataMethod()).onCluster(ALTER_ACCESS);
         users(SecurityServiceGrpc.getAlterAccessMethod())

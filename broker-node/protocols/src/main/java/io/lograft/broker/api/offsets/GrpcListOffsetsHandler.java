@@ -77,7 +77,7 @@ public final class GrpcListOffsetsHandler implements LocalPartitionOffsetLookup 
                         .build();
             case OffsetLookupResult.Refused refused ->
                 answer(query)
-                        .setFailure(GrpcItemFailureBuilder.of(refused.code(), refused.message()))
+                        .setFailure(GrpcItemFailureBuilder.of(refused.failure()))
                         .setLeaderHint(cluster.hint(refused.leader(), refused.leaderEpoch()))
                         .build();
         };

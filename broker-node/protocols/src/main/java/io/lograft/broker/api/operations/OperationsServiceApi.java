@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.host.scrub.ScrubProgress;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
@@ -37,6 +37,8 @@ import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
 import io.lograft.proto.v1.DescribeSettingsResponse;
+import io.lograft.proto.v1.GiveUpRangeRequest;
+import io.lograft.proto.v1.GiveUpRangeResponse;
 import io.lograft.proto.v1.LeaderLoad;
 import io.lograft.proto.v1.ListEventsRequest;
 import io.lograft.proto.v1.ListEventsResponse;
@@ -54,6 +56,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -69,7 +72,8 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             EffectiveSettingResolver settings,
             LocalReplicaDescriber replicas,
             TopicPolicyGuard policies,
-            Supplier<List<ScrubProgress.Point>> damage) {}
+            BooleanSupplier refusesProducers,
+            Supplier<List<RepairService.Damage>> damage) {}
 
     private static final int DAMAGED_REPLICAS_MAX = 100;
 
@@ -78,6 +82,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     private final MetadataCommandSubmitter controller;
     private final Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason;
     private final PeerCalls peers;
+    private final GiveUpRangeHandler ranges;
     private final Executor worker;
     private final long startedMs = System.currentTimeMillis();
 
@@ -87,12 +92,14 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             MetadataCommandSubmitter controller,
             Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason,
             PeerCalls peers,
+            GiveUpRangeHandler ranges,
             Executor worker) {
         this.local = local;
         this.state = local.state();
         this.controller = controller;
         this.upgradeBlockedReason = upgradeBlockedReason;
         this.peers = peers;
+        this.ranges = ranges;
         this.worker = worker;
     }
 
@@ -148,6 +155,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .setVersion(BrokerProcessInfo.version())
                 .setJavaVersion(System.getProperty("java.version"))
                 .setStartedMs(startedMs)
+                .setRefusesProducers(local.refusesProducers().getAsBoolean())
                 .setCoreCount(Runtime.getRuntime().availableProcessors())
                 .setHeapUsedBytes(BrokerProcessInfo.heapUsedBytes())
                 .setHeapMaxBytes(Runtime.getRuntime().maxMemory())
@@ -162,8 +170,9 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                 .setTopic(topic.name())
                                 .setPartition(place.id().partition())
                                 .setBrokerId(state.self().value())
-                                .setOffset(place.offset())
-                                .setEndOffset(place.damageEnd())
+                                .setOffset(place.startOffset())
+                                .setEndOffset(place.endOffset())
+                                .setUnavailable(place.isUnavailable())
                                 .build()))
                 .limit(DAMAGED_REPLICAS_MAX)
                 .toList();
@@ -295,5 +304,10 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                         .setAllowed(one.allowed())
                         .setFound(one.found())));
         return response.build();
+    }
+
+    @Override
+    public void giveUpRange(GiveUpRangeRequest request, StreamObserver<GiveUpRangeResponse> client) {
+        GrpcUnaryResponder.serve(client, () -> ranges.handle(request));
     }
 }

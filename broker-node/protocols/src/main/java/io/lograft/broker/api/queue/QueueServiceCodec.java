@@ -124,7 +124,10 @@ final class QueueServiceCodec {
     static LeasedRecords.Builder leased(QueueAcquireResult acquired) {
         LeasedRecords.Builder message = LeasedRecords.newBuilder().setPartition(message(acquired.partition()));
         if (acquired.error() != ErrorCode.NONE) {
-            return message.setFailure(GrpcItemFailureBuilder.of(acquired.error(), acquired.message()));
+            // A worker warns of a retriable error. Any other would stop its work on the intact partitions too.
+            ErrorCode code = acquired.error() == ErrorCode.RECORDS_DAMAGED ? ErrorCode.STORAGE_ERROR : acquired.error();
+            return message.setFailure(
+                    GrpcItemFailureBuilder.of(acquired.failure().withCode(code)));
         }
         acquired.batches().forEach(batch -> message.addBatches(WireBytes.give(batch.duplicate())));
         for (QueueLeasedRange span : acquired.ranges()) {

@@ -255,6 +255,13 @@ final class DelayedFetch {
             // Kafka answers the same. The fetch still waits, because clients repeat it without a pause.
             position.result.setErrorCode(KafkaErrors.code(
                     ApiKeys.FETCH, ErrorCode.INTERNAL, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS));
+        } else if (cursor.refusal()
+                .filter(refused -> refused.code() == ErrorCode.RECORDS_DAMAGED)
+                .isPresent()) {
+            // This fetch waits too. An error would make the client drop the records before the range.
+            if (position.bytes == 0) {
+                position.result.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, ErrorCode.RECORDS_DAMAGED));
+            }
         } else if (cursor.refusal().isPresent()) {
             FetchDecision.Refused refused = cursor.refusal().get();
             position.result.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));

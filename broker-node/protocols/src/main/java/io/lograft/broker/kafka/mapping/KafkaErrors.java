@@ -131,6 +131,8 @@ public final class KafkaErrors {
                     Set.of(SHARE_FETCH, SHARE_ACKNOWLEDGE),
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
                     Set.of(ErrorCode.UNKNOWN_GROUP, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)),
+            // Consumers throw CORRUPT_MESSAGE from a fetch, but admin clients would retry it in silence.
+            rule(LIST_OFFSETS, Errors.UNKNOWN_SERVER_ERROR, ErrorCode.RECORDS_DAMAGED),
             // Clients that are older than OFFSET_NOT_AVAILABLE know this code too.
             new Rule(
                     OFFSET_LOOKUPS,
@@ -330,7 +332,7 @@ public final class KafkaErrors {
             case UNKNOWN_MIRROR, MIRROR_ALREADY_EXISTS, MIRROR_SOURCE_FAILED, RESTORE_FAILED -> Errors.INVALID_REQUEST;
             case UNKNOWN_SCHEMA, INVALID_SCHEMA, INCOMPATIBLE_SCHEMA -> Errors.INVALID_REQUEST;
             case RECORD_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
-            case CORRUPT_BATCH -> Errors.CORRUPT_MESSAGE;
+            case CORRUPT_BATCH, RECORDS_DAMAGED -> Errors.CORRUPT_MESSAGE;
             case UNSUPPORTED_COMPRESSION -> Errors.UNSUPPORTED_COMPRESSION_TYPE;
             case UNSUPPORTED_FORMAT -> Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
             case UNKNOWN_PRODUCER -> Errors.UNKNOWN_PRODUCER_ID;

@@ -129,6 +129,7 @@ final class MirrorFetchRequest extends AbstractRequest.Builder<FetchRequest> {
     }
 
     private static String refusal(Errors error) {
-        return "the source answers a fetch with " + error;
+        return "the source answers a fetch with " + error
+                + (error == Errors.CORRUPT_MESSAGE ? ", because the next records are damaged there" : "");
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.format;
 
 import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.StoredBatchChecks;
@@ -30,6 +31,7 @@ public final class RemoteObjectBuilder {
 
     private final long baseOffset;
     private final long wallMs;
+    private final AppendTimes appendTimes;
     private final ProducerStates producers;
     private final List<ByteBuffer> parts = new ArrayList<>();
     private final List<RemoteObjectIndex.Chunk> chunks = new ArrayList<>();
@@ -38,7 +40,9 @@ public final class RemoteObjectBuilder {
     private long sizeBytes;
 
     /** Starts an object; {@code producers} is the producer state at the base offset. */
-    public RemoteObjectBuilder(long baseOffset, List<ProducerStates.Entry> producers, long wallMs) {
+    public RemoteObjectBuilder(
+            long baseOffset, List<ProducerStates.Entry> producers, AppendTimes appendTimes, long wallMs) {
+        this.appendTimes = appendTimes;
         this.baseOffset = baseOffset;
         this.wallMs = wallMs;
         this.producers = ProducerStates.of(producers);
@@ -82,10 +86,11 @@ public final class RemoteObjectBuilder {
         if (epochs.isEmpty() || epochs.getLast().epoch() < header.leaderEpoch()) {
             epochs.add(new EpochStart(header.leaderEpoch(), Math.max(baseOffset, header.baseOffset())));
         }
+        long appendedMs = appendTimes.timeOf(header, wallMs);
         if (header.isControl()) {
-            producers.controlAppended(batches, position, wallMs);
+            producers.controlAppended(batches, position, appendedMs);
         } else {
-            producers.appended(header, wallMs);
+            producers.appended(header, appendedMs);
         }
         if (producers.count() > 2 * PRODUCER_ENTRIES_MAX) {
             // The object has no room for them, and many small batches could fill the heap before it is finished.
@@ -102,10 +107,22 @@ public final class RemoteObjectBuilder {
     /** Ends the object, and leaves out the producers that have appended nothing for {@code producerExpiryMs}. */
     public Finished build(String key, long producerExpiryMs) {
         producers.expire(wallMs - producerExpiryMs);
-        byte[] index = new RemoteObjectIndex(chunks, List.copyOf(abortedByMarker.values())).encode();
         // A log that continues at the object's end has none of the batches of a transaction that is open there.
-        byte[] snapshot = ProducerSnapshotCodec.encode(ProducerStates.withoutOpenTransactions(
-                ProducerStates.newest(producers.entries(), PRODUCER_ENTRIES_MAX)));
+        return buildWithProducers(
+                key,
+                ProducerStates.withoutOpenTransactions(
+                        ProducerStates.newest(producers.entries(), PRODUCER_ENTRIES_MAX)));
+    }
+
+    /** Returns false if an object with these producers may have had no room for others. */
+    public static boolean hasAllProducers(List<ProducerStates.Entry> stored) {
+        return stored.size() + ProducerStates.BATCHES_KEPT <= PRODUCER_ENTRIES_MAX;
+    }
+
+    /** Ends an object whose producers at the end offset are known. */
+    public Finished buildWithProducers(String key, List<ProducerStates.Entry> atEnd) {
+        byte[] index = new RemoteObjectIndex(chunks, List.copyOf(abortedByMarker.values())).encode();
+        byte[] snapshot = ProducerSnapshotCodec.encode(atEnd);
         List<ByteBuffer> all = new ArrayList<>(parts);
         all.add(ByteBuffer.wrap(index));
         all.add(ByteBuffer.wrap(snapshot));

@@ -18,6 +18,10 @@ import java.util.regex.Pattern;
 public record RemoteObjectKeys(String prefix, int leaderEpoch) {
     public static final String OBJECT = ".log";
     public static final String PAGE = ".page";
+
+    /** Ends the random part of the key of a trimmed object. */
+    private static final String TRIMMED_MARK = "c0ffffff";
+
     public static final String MANIFEST = ".manifest";
 
     private static final Pattern NAME =
@@ -54,5 +58,15 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     public String key(String kind, long number, long random) {
         return String.format(Locale.ROOT, "%s%020d-%010d-%016x%s", prefix, number, leaderEpoch, random, kind);
+    }
+
+    /** Returns the key for the copy of an object without its expired records. */
+    public String trimmedKey(long baseOffset, long random) {
+        return key(OBJECT, baseOffset, random << Integer.SIZE | Long.parseLong(TRIMMED_MARK, 16));
+    }
+
+    /** Returns true for a {@link #trimmedKey}. Such an object may have a later leader epoch than the objects after it. */
+    public static boolean isTrimmed(String key) {
+        return key.endsWith(TRIMMED_MARK + OBJECT);
     }
 }

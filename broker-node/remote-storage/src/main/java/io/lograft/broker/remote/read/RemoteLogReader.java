@@ -92,6 +92,11 @@ public final class RemoteLogReader implements FetchBatchSource {
         return search;
     }
 
+    /** Returns a reader for repairs, which shares the cached manifests and indexes. */
+    public RemoteRepairReader repairs() {
+        return new RemoteRepairReader(downloader, catalog);
+    }
+
     public long cachedBytes() {
         return catalog.usedBytes() + chunks.usedBytes() + outlines.usedBytes() + pieces.usedBytes();
     }

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -34,13 +35,24 @@ final class RemoteObjectChainSelector {
      * latest leader of a backup may have been in the middle of uploading the whole log again.
      */
     static Optional<RemoteObject> last(List<RemoteObject> objects, boolean isBackup) {
-        return objects.stream().max(isBackup ? BY_END.thenComparing(BY_EPOCH) : BY_EPOCH.thenComparing(BY_END));
+        Comparator<RemoteObject> trimmedFirst = Comparator.comparing(object -> !isTrimmed(object));
+        return objects.stream()
+                .max(
+                        isBackup
+                                ? BY_END.thenComparing(BY_EPOCH)
+                                : trimmedFirst.thenComparing(BY_EPOCH).thenComparing(BY_END));
+    }
+
+    /** A trimmed object is the start of a chain, whichever leader has stored it. */
+    static boolean isTrimmed(RemoteObject object) {
+        return RemoteObjectKeys.isTrimmed(object.key());
     }
 
     /** The objects that lead up to this one without a gap, ascending, and not from further back than an offset. */
     static List<RemoteObject> upTo(RemoteObject last, List<RemoteObject> objects, long fromOffset) {
         Map<Long, RemoteObject> byEnd = objects.stream()
-                .filter(object -> object.baseOffset() < object.nextOffset() && epochOf(object) <= epochOf(last))
+                .filter(object -> object.baseOffset() < object.nextOffset()
+                        && (isTrimmed(object) || epochOf(object) <= epochOf(last)))
                 .collect(Collectors.toMap(RemoteObject::nextOffset, object -> object, BinaryOperator.maxBy(BY_EPOCH)));
         Deque<RemoteObject> chain = new ArrayDeque<>();
         for (RemoteObject next = last;

@@ -95,6 +95,7 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
     private CompletableFuture<Found> withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
         List<Listed> later = objects.stream()
+                .filter(object -> !RemoteObjectKeys.isTrimmed(object.key()))
                 .filter(object -> nameOf(object).leaderEpoch() > log.leaderEpoch()
                         || (nameOf(object).leaderEpoch() == log.leaderEpoch()
                                 && nameOf(object).number() >= extent.endOffset()))
@@ -228,9 +229,10 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
                 .thenCompose(former -> open(own).thenApply(objects -> {
                     List<RemoteObject> all =
                             Stream.concat(former.stream(), objects.stream()).toList();
-                    List<RemoteObject> ends = objects.isEmpty()
-                            ? former.stream()
-                                    .filter(object -> object.nextOffset() == known.endOffset())
+                    List<RemoteObject> ends = objects.stream().allMatch(RemoteObjectChainSelector::isTrimmed)
+                            ? Stream.concat(
+                                            former.stream().filter(object -> object.nextOffset() == known.endOffset()),
+                                            objects.stream())
                                     .toList()
                             : objects;
                     return RemoteObjectChainSelector.last(ends, empty.extent().isBackup())

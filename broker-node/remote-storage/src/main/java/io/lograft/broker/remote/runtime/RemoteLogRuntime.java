@@ -17,6 +17,7 @@ import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -165,6 +166,11 @@ final class RemoteLogRuntime {
                 downloader.page(load.page()).thenApply(RemoteLogEvent.PageLoaded::new);
             case RemoteLogEffect.FindObjects find -> findObjects(find);
             case RemoteLogEffect.Upload upload -> uploads.add(partition, upload);
+            case RemoteLogEffect.FindOverdue find ->
+                context.image().get().supports(Feature.TRIMMED_OBJECTS)
+                        ? uploads.add(find)
+                        : CompletableFuture.completedFuture(new RemoteLogEvent.OverdueFound(0));
+            case RemoteLogEffect.Trim trim -> uploads.add(trim);
             case RemoteLogEffect.StoreManifest store ->
                 store.page()
                         .map(page -> put(page.key(), RemoteManifestCodec.encodePage(page.objects())))

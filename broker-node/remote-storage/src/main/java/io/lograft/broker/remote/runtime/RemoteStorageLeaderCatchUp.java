@@ -1,18 +1,24 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.log.state.PartitionProducerStatus;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectBuilder;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.record.BatchHeader;
-import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Brings a new leader's log up to date when it ends before the partition's data in remote storage does. A tiered log
@@ -77,7 +83,30 @@ final class RemoteStorageLeaderCatchUp {
         return context.downloads()
                 .objects(manifest.entries())
                 .thenCompose(objects -> requireAccepted(replica.startAt(partition.leaderEpoch(), start, List.of()))
-                        .thenCompose(started -> sequentially(objects, object -> refill(replica, object, start))));
+                        .thenCompose(started -> RemoteObjectDownloader.unlessLost(
+                                context.downloads().producers(objects.getLast())))
+                        .thenCompose(producers ->
+                                requireAccepted(replica.inherit(partition.leaderEpoch(), stateOf(objects, producers))))
+                        .thenCompose(inherited -> sequentially(objects, object -> refill(replica, object, start))));
+    }
+
+    /** A record is at least as old as its upload, and the last object lists the producers that had not expired. */
+    private SourceLogState stateOf(List<RemoteObject> objects, Optional<List<ProducerStates.Entry>> producers) {
+        List<AppendTimes.Mark> uploads = objects.stream()
+                .map(object ->
+                        new AppendTimes.Mark(partition.leaderEpoch() - 1, object.nextOffset(), object.uploadedMs()))
+                .toList();
+        Optional<Map<Long, Long>> producerTimes = producers
+                .filter(RemoteObjectBuilder::hasAllProducers)
+                .map(entries -> entries.stream()
+                        .collect(Collectors.toMap(
+                                ProducerStates.Entry::producerId, ProducerStates.Entry::appendedMs, Math::max)));
+        return new SourceLogState(
+                uploads,
+                producerTimes.isPresent() ? objects.getLast().nextOffset() : 0,
+                producerTimes.orElse(Map.of()),
+                0,
+                0);
     }
 
     private CompletableFuture<Void> refill(ReplicaRemoteStorage replica, RemoteObject object, long start) {
@@ -89,8 +118,8 @@ final class RemoteStorageLeaderCatchUp {
                                 .toList(),
                         chunk -> context.downloads()
                                 .chunk(object, chunk)
-                                .thenCompose(batches -> requireAccepted(
-                                        replica.refill(partition.leaderEpoch(), from(start, batches))))));
+                                .thenCompose(batches -> requireAccepted(replica.refill(
+                                        partition.leaderEpoch(), RemoteObjectTrimmer.batchesFrom(start, batches))))));
     }
 
     private CompletableFuture<Void> endTransactions(
@@ -131,14 +160,6 @@ final class RemoteStorageLeaderCatchUp {
             done = done.thenCompose(before -> step.apply(item));
         }
         return done;
-    }
-
-    private static ByteBuffer from(long offset, ByteBuffer batches) {
-        int position = 0;
-        while (BatchHeader.read(batches, position).nextOffset() <= offset) {
-            position += BatchHeader.read(batches, position).sizeBytes();
-        }
-        return batches.slice(position, batches.limit() - position);
     }
 
     private static CompletableFuture<Void> requireAccepted(CompletableFuture<Boolean> change) {

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,7 @@ public final class RemoteUploadQueue {
     public static final int RUNNING_MAX = 4;
 
     private record Request(
-            TieredLeaderPartition partition, RemoteLogEffect.Upload upload, CompletableFuture<RemoteLogEvent> result) {}
+            Supplier<CompletableFuture<RemoteLogEvent>> transfer, CompletableFuture<RemoteLogEvent> result) {}
 
     private final RemoteStorageContext context;
     private final RemoteLogScheduler.Settings settings;
@@ -46,7 +47,28 @@ public final class RemoteUploadQueue {
     }
 
     CompletableFuture<RemoteLogEvent> add(TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
-        Request request = new Request(partition, upload, new CompletableFuture<>());
+        return enqueue(() -> producersBefore(partition, upload)
+                .thenComposeAsync(producers -> read(partition, upload, producers), context.logReaders())
+                .thenComposeAsync(this::throttled, context.loop())
+                .thenCompose(
+                        finished -> put(finished, new RemoteLogEvent.Uploaded(finished.object(), finished.epochs()))));
+    }
+
+    CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.FindOverdue find) {
+        return enqueue(() -> new RemoteObjectTrimmer(context.downloads(), find.object())
+                .findOverdue(find.rules())
+                .thenApply(RemoteLogEvent.OverdueFound::new));
+    }
+
+    CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.Trim trim) {
+        return enqueue(() -> new RemoteObjectTrimmer(context.downloads(), trim.object())
+                .copyFrom(trim.fromOffset(), trim.key())
+                .thenComposeAsync(this::throttled, context.loop())
+                .thenCompose(finished -> put(finished, new RemoteLogEvent.Trimmed(finished.object()))));
+    }
+
+    private CompletableFuture<RemoteLogEvent> enqueue(Supplier<CompletableFuture<RemoteLogEvent>> transfer) {
+        Request request = new Request(transfer, new CompletableFuture<>());
         waiting.add(request);
         startWaiting();
         return request.result();
@@ -56,11 +78,7 @@ public final class RemoteUploadQueue {
         while (runningCount < RUNNING_MAX && !waiting.isEmpty()) {
             Request request = waiting.remove();
             runningCount++;
-            CompletableFuture<RemoteLogEvent> uploaded = producersBefore(request)
-                    .thenComposeAsync(producers -> read(request, producers), context.logReaders())
-                    .thenComposeAsync(this::throttled, context.loop())
-                    .thenCompose(this::put);
-            context.when(uploaded, (response, failure) -> {
+            context.when(request.transfer().get(), (response, failure) -> {
                 runningCount--;
                 if (failure == null) {
                     request.result().complete(response);
@@ -73,16 +91,16 @@ public final class RemoteUploadQueue {
     }
 
     /** The replica knows its producers only as they are at the log end, so each footer follows from the one before. */
-    private CompletableFuture<List<ProducerStates.Entry>> producersBefore(Request request) {
-        return request.upload()
-                .previous()
+    private CompletableFuture<List<ProducerStates.Entry>> producersBefore(
+            TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
+        return upload.previous()
                 .map(context.downloads()::producers)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
                 .exceptionallyCompose(failure -> {
                     if (ObjectStoreException.isLoss(failure)) {
                         LOG.error(
                                 "{}: {}; uploads continue",
-                                request.partition().name(),
+                                partition.name(),
                                 FutureErrors.unwrap(failure).getMessage());
                         return CompletableFuture.completedFuture(List.of());
                     }
@@ -91,14 +109,17 @@ public final class RemoteUploadQueue {
     }
 
     private CompletableFuture<RemoteObjectBuilder.Finished> read(
-            Request request, List<ProducerStates.Entry> producers) {
-        RemoteLogEffect.Upload upload = request.upload();
-        ReplicaRuntime replica = request.partition().replica().orElse(null);
+            TieredLeaderPartition partition, RemoteLogEffect.Upload upload, List<ProducerStates.Entry> producers) {
+
+        ReplicaRuntime replica = partition.replica().orElse(null);
         if (replica == null) {
             return RemoteStorageContext.failure("the replica is no longer here");
         }
         RemoteObjectBuilder draft = new RemoteObjectBuilder(
-                upload.fromOffset(), producers, context.loop().clock().wallMs());
+                upload.fromOffset(),
+                producers,
+                upload.appendTimes(),
+                context.loop().clock().wallMs());
         try {
             RemoteUploadBatchReader.fill(
                     draft, replica.log(), upload.endOffset(), settings.limits().objectBytes());
@@ -109,8 +130,7 @@ public final class RemoteUploadQueue {
             return RemoteStorageContext.failure("cannot read the local log: " + failed.getMessage());
         }
         // A deposed leader's log may have been truncated, and a restore could take its manifest for the newest.
-        if (draft.sizeBytes() == 0
-                || !request.partition().isLedIn(context.image().get())) {
+        if (draft.sizeBytes() == 0 || !partition.isLedIn(context.image().get())) {
             return RemoteStorageContext.failure("the log has changed at offset " + upload.fromOffset());
         }
         return CompletableFuture.completedFuture(draft.build(upload.key(), settings.producerExpiryMs()));
@@ -124,8 +144,7 @@ public final class RemoteUploadQueue {
         return turn;
     }
 
-    private CompletableFuture<RemoteLogEvent> put(RemoteObjectBuilder.Finished finished) {
-        RemoteLogEvent uploaded = new RemoteLogEvent.Uploaded(finished.object(), finished.epochs());
-        return context.store().put(finished.object().key(), finished.parts()).thenApply(done -> uploaded);
+    private CompletableFuture<RemoteLogEvent> put(RemoteObjectBuilder.Finished finished, RemoteLogEvent result) {
+        return context.store().put(finished.object().key(), finished.parts()).thenApply(done -> result);
     }
 }

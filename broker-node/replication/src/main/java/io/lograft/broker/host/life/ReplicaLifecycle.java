@@ -495,19 +495,6 @@ public final class ReplicaLifecycle {
         return Optional.ofNullable(location);
     }
 
-    /**
-     * Returns true if the replica is running and in the ISR, so that its damaged files that were set aside can be
-     * deleted.
-     */
-    public boolean isInSync() {
-        if (state != State.RUNNING) {
-            return false;
-        }
-        PartitionLeaderAndIsr now = wanted.spec().configuration();
-        return now.isCurrentIncarnation()
-                && now.member(now.self()).orElseThrow().inSync();
-    }
-
     /** The replica that the metadata want here. */
     public Optional<DesiredReplicaState> spec() {
         return Optional.ofNullable(wanted).map(ReplicaLifecycleEvent.Wanted::spec);

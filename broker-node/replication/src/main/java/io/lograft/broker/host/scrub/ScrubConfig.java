@@ -10,6 +10,7 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
     public static final ScrubConfig OFF = new ScrubConfig(0, Long.MAX_VALUE);
 
     private static final long QUIET_START_MS = 600_000;
+    private static final long DEFAULT_BYTES_PER_SECOND = 4 << 20;
     private static final long REST_MS = 10_000;
     /** A small read costs a seek, too. */
     private static final int STEP_BYTES_MIN = 64 << 10;
@@ -24,8 +25,10 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
         return Math.min(intervalMs, REST_MS);
     }
 
-    /** The pause after a step that has read so much. */
+    /** Returns the pause after a step that has read so much. Without a scrub, a repair's verifications take the default rate. */
     public long pauseMs(int sizeBytes) {
-        return Math.ceilDiv(1_000L * Math.max(sizeBytes, STEP_BYTES_MIN), bytesPerSecond);
+        return Math.ceilDiv(
+                1_000L * Math.max(sizeBytes, STEP_BYTES_MIN),
+                bytesPerSecond > 0 ? bytesPerSecond : DEFAULT_BYTES_PER_SECOND);
     }
 }

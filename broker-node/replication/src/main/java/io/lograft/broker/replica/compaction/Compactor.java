@@ -155,7 +155,11 @@ public final class Compactor implements AutoCloseable {
             CompactionPolicy.Plan plan = candidate.plan();
             ratioMax = Math.max(ratioMax, plan.dirtyRatio());
             lagMax = Math.max(lagMax, plan.lagMs());
-            boolean isFirst = most == null || plan.dirtyRatio() > most.plan().dirtyRatio();
+            // An erasure has a deadline, so busy compacted logs must not hold it up.
+            boolean isFirst = most == null
+                    || (!most.plan().isErasure()
+                            && (plan.isErasure()
+                                    || plan.dirtyRatio() > most.plan().dirtyRatio()));
             if (plan.isDue()
                     && isFirst
                     && !isSetAside(candidate.partition())
@@ -278,8 +282,9 @@ public final class Compactor implements AutoCloseable {
         long tookMs = clock.nowMs() - startMs;
         stats.done(result, tookMs);
         LOG.info(
-                "{}: compacted up to offset {} in {} ms: {} records of {} left, {} bytes read, {} written",
+                "{}: {} up to offset {} in {} ms: {} records of {} left, {} bytes read, {} written",
                 partition.name(),
+                result.isErasure() ? "erased the expired records of the segment" : "compacted",
                 result.cleanedTo(),
                 tookMs,
                 result.recordsKept(),

@@ -7,6 +7,7 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -72,6 +73,7 @@ final class LogEffectExecutor {
             case ReplicaEffect.StartOverAt start ->
                 recordSaver.release(start.offset()) ? noteStall(startOver(start)) : stillSaving();
             case ReplicaEffect.AdvanceLogStart start -> onLog(() -> advanceLogStart(start.offset()));
+            case ReplicaEffect.InheritLogState inherit -> onLog(() -> log.inherit((SourceLogState) inherit.logState()));
             case ReplicaEffect.RecordFlushMode mode -> recordFlushMode(mode.mode());
         };
     }
@@ -194,6 +196,12 @@ final class LogEffectExecutor {
     }
 
     private void startOver(ReplicaEffect.StartOverAt start, List<ProducerStates.Entry> producers) throws IOException {
+        boolean dropsRetainedRecords = Math.max(start.offset(), log.logStartOffset()) < log.logEndOffset();
+        if (dropsRetainedRecords
+                && start.tombstonesGoneBelow() > 0
+                && log.damage().setAsideSegments()) {
+            dependencies.failures().logSetAside();
+        }
         log.startOver(start.offset(), start.tombstonesGoneBelow(), producers);
         LOG.info("{}: the log starts over at {}", partition.name(), start.offset());
         partition.loopContext().logStartMoved(partition.id());

@@ -55,7 +55,7 @@ record ReplicaContext(
         dependencies.failures().report(id, name, failed);
     }
 
-    /** Reports a failed read that will be retried, so that the damage may first be repaired in place. Any thread. */
+    /** Reports a failed read that will be retried, so that the damage is repaired. Any thread. */
     void readFailed(IOException failed) {
         dependencies.failures().readFailed(id, name, failed);
     }

@@ -75,6 +75,12 @@ public record ReplicaDependencies(
             report(partition, name, failure);
         }
 
+        /** Reports that a running replica has known damage. It repeats this every second. */
+        default void stillDamaged(PartitionId partition) {}
+
+        /** Reports that a running replica has set its old segments aside. They must be deleted once no replica needs them. */
+        default void logSetAside() {}
+
         /** Returns true if the failure affects only one replica, not the whole directory. */
         static boolean isOfOneReplica(IOException failure) {
             return failure instanceof CorruptLogException || DiskFault.of(failure) == DiskFault.FILE;

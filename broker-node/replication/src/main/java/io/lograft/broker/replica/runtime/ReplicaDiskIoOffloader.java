@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.statemachine.StateMachineDriver;
@@ -26,10 +27,13 @@ record ReplicaDiskIoOffloader(PartitionLog log, ReplicaTaskExecutor loop)
     private boolean needsFsync(ReplicaEffect.OnLog change) {
         return switch (change) {
             case ReplicaEffect.Append append -> false;
-            case ReplicaEffect.AppendReplicated append -> log.startsWithinFirst((ByteBuffer) append.payload());
+            case ReplicaEffect.AppendReplicated append ->
+                log.startsWithinFirst((ByteBuffer) append.payload())
+                        || DamagePlaceholder.isAlone((ByteBuffer) append.payload());
             case ReplicaEffect.AdvanceLogStart start -> log.blocksToStartAt(start.offset());
             case ReplicaEffect.TruncateTo truncate -> true;
             case ReplicaEffect.StartOverAt start -> true;
+            case ReplicaEffect.InheritLogState inherit -> false;
             case ReplicaEffect.RecordFlushMode mode -> true;
         };
     }

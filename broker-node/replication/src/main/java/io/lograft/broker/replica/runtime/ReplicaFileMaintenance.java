@@ -57,7 +57,11 @@ public final class ReplicaFileMaintenance {
         long wallMs = context.loop().clock().wallMs();
         retention.tick(replica, log);
         if (retention.isClockSound()) {
+            log.updateAppendTimes(wallMs);
             log.expireProducers(wallMs);
+        }
+        if (!log.damage().known().isEmpty()) {
+            context.dependencies().failures().stillDamaged(context.id());
         }
         context.loop().runWithLog(() -> tickFiles(wallMs));
     }
@@ -165,6 +169,18 @@ public final class ReplicaFileMaintenance {
         CompletableFuture<T> done = new CompletableFuture<>();
         context.loop()
                 .execute(() -> context.onDisk(() -> unlessStopped(work), done::complete, failed -> fail(done, failed)));
+        return done;
+    }
+
+    /** Runs a step of a repair like {@link #withLogOnDisk}. Afterwards flushes a closed segment, and updates the readers' bounds. */
+    public <T> CompletableFuture<T> repairLog(LogWork<T> work) {
+        CompletableFuture<T> done = withLogOnDisk(work);
+        done.thenRun(() -> context.loop().execute(() -> {
+            if (!isStopped) {
+                ticked(log.hasMuchToFlush());
+                context.on(ReplicaEvent.Tick.INSTANCE);
+            }
+        }));
         return done;
     }
 

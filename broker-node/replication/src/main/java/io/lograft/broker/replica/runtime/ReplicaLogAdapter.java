@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SequenceCheckResult;
@@ -92,5 +93,11 @@ public record ReplicaLogAdapter(PartitionLog log) implements ReadOnlyReplicaLog 
             return SequenceCheckResult.NEW;
         }
         return log.checkSequence(header, sent, fromOffset);
+    }
+
+    @Override
+    public boolean isUnavailable(long offset) {
+        KnownDamage damage = log.damage().known();
+        return !damage.isEmpty() && damage.unavailableFrom(offset).isPresent();
     }
 }

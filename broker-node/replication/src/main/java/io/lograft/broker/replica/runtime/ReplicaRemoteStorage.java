@@ -8,6 +8,7 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionReplica;
@@ -305,7 +306,9 @@ public final class ReplicaRemoteStorage {
                 cleanup,
                 spec.config(),
                 retention.isClockSound(),
-                retention.hold.heldFrom());
+                retention.hold.heldFrom(),
+                log.appendTimes(),
+                log.segmentMs());
     }
 
     public long localStartOffset() {
@@ -333,6 +336,17 @@ public final class ReplicaRemoteStorage {
     /** Appends batches of a backup after {@link #startAt}. The result is false if they could not be appended. */
     public CompletableFuture<Boolean> refill(int leaderEpoch, ByteBuffer batches) {
         return fromLoop(() -> change(leaderEpoch, () -> append(batches), this::flush));
+    }
+
+    /** Gives an emptied log the state of the backup that refills it. The result is that of {@link #startAt}. */
+    public CompletableFuture<Boolean> inherit(int leaderEpoch, SourceLogState backup) {
+        return fromLoop(() -> change(
+                leaderEpoch,
+                () -> {
+                    partition.log().inherit(backup);
+                    return true;
+                },
+                () -> {}));
     }
 
     /** The transactions whose outcomes a replica waits for, once its log reaches the remote end. */

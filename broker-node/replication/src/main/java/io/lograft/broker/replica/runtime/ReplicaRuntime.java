@@ -4,6 +4,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
@@ -243,7 +244,12 @@ public final class ReplicaRuntime {
         logEffects.forgetStall();
         logEffects.recordSaver().configure(spec.configuration());
         log.reconfigure(spec.log());
-        retention.reconfigure(spec.log().cleanup(), spec.remote());
+        if (spec.configuration().isLeader()
+                && !remote.awaits(spec.configuration().leaderEpoch())) {
+            log.inherit(SourceLogState.UNKNOWN);
+        }
+        retention.reconfigure(
+                spec.log().cleanup(), spec.remote(), spec.configuration().leaderEpoch());
         if (!spec.produce().equals(produceCheck.rules())) {
             produceCheck = new ProducedBatchValidator(spec.produce());
         }
@@ -539,13 +545,22 @@ public final class ReplicaRuntime {
     }
 
     /**
-     * Reports damage that cannot be repaired in place. The replica is refilled if another has all committed records.
+     * Reports damage that no other copy can fill. The replica is refilled if another has all committed records.
      * Any thread.
      */
     public void reportUnrepairable(IOException damage) {
         if (ReplicaDependencies.StorageFailures.isOfOneReplica(damage)) {
             context.report(damage);
         }
+    }
+
+    /** Asks the controller for another leader, if this replica leads. Any thread. */
+    public void transferLeadership(String reason) {
+        context.loop()
+                .execute(() -> replica.configuration()
+                        .filter(known -> leadsIn(known.leaderEpoch()))
+                        .ifPresent(known -> sendToController(
+                                new ReplicaEffect.RequestLeadershipTransfer(known.leaderEpoch(), reason))));
     }
 
     /** Returns true if the disk recently had no room for batches from the current leader. Any thread may call this. */

@@ -98,7 +98,7 @@ final class ReplicationDiskReader {
         if (ReplicaDependencies.StorageFailures.isOfOneReplica(failed)) {
             partition.readFailed(failed);
             notSent(append);
-            // Unless another replica takes over, the damage may be repaired or deleted before the retry.
+            // By the retry, the damage may be repaired, or there may be a placeholder for it.
             if (failedPushes.put(append.follower(), append) == null) {
                 partition.loop().schedule(RETRY_MS, () -> retry(failedPushes.remove(append.follower())));
             }

@@ -5,6 +5,7 @@ import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
@@ -39,6 +40,7 @@ final class ReplicationEffectExecutor {
     private final ReplicationMessageEncoder messages;
     private final ReplicationDiskReader diskReader;
     private final Map<BrokerId, ReplicaCatchUpRateLimiter> rateLimiters = new HashMap<>();
+    private final Map<BrokerId, Long> catchingUpFrom = new HashMap<>();
     private DesiredReplicaState.Joining joining = DesiredReplicaState.Joining.NONE;
 
     /** {@code leadsIn} tells whether the replica runs, and leads in an epoch. */
@@ -87,7 +89,8 @@ final class ReplicationEffectExecutor {
                     .ifPresent(stream -> acceptWithProducers(stream, following));
         } else {
             onFollowerStream(following.streamId())
-                    .ifPresent(stream -> stream.add(messages.encode(following, ByteString.EMPTY)));
+                    .ifPresent(stream ->
+                            stream.add(messages.encode(following, ByteString.EMPTY, logStateFor(stream, following))));
         }
     }
 
@@ -99,11 +102,24 @@ final class ReplicationEffectExecutor {
         try {
             byte[] producers = ProducerSnapshotCodec.encode(
                     ProducerStates.newest(log.producersBelow(following.truncateTo()), PRODUCER_ENTRIES_MAX));
-            stream.add(messages.encode(following, ByteString.copyFrom(producers)));
+            stream.add(messages.encode(following, ByteString.copyFrom(producers), logStateFor(stream, following)));
             stream.flush();
         } catch (IOException failed) {
             partition.loop().execute(() -> partition.storageFailed(failed));
         }
+    }
+
+    /**
+     * A follower follows again once it has caught up. It then gets the append times of the records that came while it was
+     * copying, too.
+     */
+    private SourceLogState logStateFor(ReplicationStreamToFollower stream, ReplicaEffect.SendFollowing following) {
+        long timesFrom = catchingUpFrom.merge(
+                following.follower(), following.startOver() ? 0 : following.truncateTo(), Math::min);
+        if (stream.kind() == ReplicationStreamKind.IN_SYNC) {
+            catchingUpFrom.remove(following.follower());
+        }
+        return log.stateForCopy(following.truncateTo(), timesFrom);
     }
 
     private void push(ReplicaEffect.AppendTo append) {
@@ -119,6 +135,7 @@ final class ReplicationEffectExecutor {
             send.accept(new LogReadResult.Batches(List.of(), append.fromOffset(), 0));
         } else {
             log.readFromMemory(append.fromOffset(), permit.bytes())
+                    .or(() -> log.damage().placeholderAt(append.fromOffset()))
                     .ifPresentOrElse(send, () -> diskReader.begin(append, stream, permit.bytes(), send));
         }
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -9,15 +10,18 @@ import java.util.OptionalLong;
 
 /**
  * Advances the log start offset of a partition that this broker leads when {@link RetentionPolicy} finds expired
- * segments. Followers get the new offset from their leader, and {@link SegmentDeleter} deletes the files. Owned by:
+ * segments, or {@link OverdueRecordFinder} expired records within one. Followers get the new offset from their leader, and {@link SegmentDeleter} deletes the files. Owned by:
  * partition loop.
  */
 final class RetentionEnforcer {
     private final ReplicaContext partition;
     private final RetentionSchedule schedule;
+    private final OverdueRecordFinder overdue;
     private CleanupConfig config;
     private RemoteLogConfigAndRange remote = RemoteLogConfigAndRange.NONE;
     private long nextCheckMs;
+    private long nextSearchMs;
+    private int leaderEpoch = -1;
 
     /** Set by any thread. */
     volatile RetentionHold hold = RetentionHold.NONE;
@@ -26,11 +30,18 @@ final class RetentionEnforcer {
         this.partition = partition;
         this.schedule = schedule;
         this.config = config;
+        this.overdue = new OverdueRecordFinder(
+                partition, () -> nextCheckMs = partition.loop().clock().nowMs());
         this.nextCheckMs = partition.loop().clock().nowMs() + schedule.intervalMs();
     }
 
     /** Changed settings, and a new upload, apply with the next tick. */
-    void reconfigure(CleanupConfig newer, RemoteLogConfigAndRange uploaded) {
+    void reconfigure(CleanupConfig newer, RemoteLogConfigAndRange uploaded, int newLeaderEpoch) {
+        if (newLeaderEpoch != leaderEpoch || localRetentionMs(newer, uploaded) != localRetentionMs(config, remote)) {
+            leaderEpoch = newLeaderEpoch;
+            overdue.reset();
+            nextSearchMs = partition.loop().clock().nowMs();
+        }
         if (!newer.equals(config) || !uploaded.equals(remote)) {
             config = newer;
             remote = uploaded;
@@ -54,9 +65,41 @@ final class RetentionEnforcer {
         if (replica.isLeader() && log.remote().startOffset() > log.logStartOffset()) {
             partition.on(new ReplicaEvent.RetentionDue(log.remote().startOffset()));
         }
-        if (nowMs < nextCheckMs || !replica.isLeader()) {
-            return;
+        boolean isSearchDue = nowMs >= nextSearchMs && isClockSound();
+        if ((isSearchDue || nowMs >= nextCheckMs) && replica.isLeader()) {
+            advanceLogStart(replica, log, nowMs);
         }
+        if (isSearchDue) {
+            nextSearchMs = nowMs + schedule.intervalMs();
+            // The search waits for the deletion above, so that it does not read segments that expire whole.
+            partition
+                    .loop()
+                    .runWithLog(() -> overdue.check(
+                            localRetentionMs(config, remote),
+                            replica.isLeader() ? deletableBelow(replica, log) : 0,
+                            partition.loop().clock().wallMs()));
+        }
+    }
+
+    /** Returns how long records stay on the brokers, or -1 if they do not expire there. */
+    private static long localRetentionMs(CleanupConfig cleanup, RemoteLogConfigAndRange uploaded) {
+        long wholeMs = cleanup.deletes() ? cleanup.retention().ms() : -1;
+        if (!uploaded.isTiered(cleanup)) {
+            return wholeMs;
+        }
+        long localMs = cleanup.compacts()
+                ? -1
+                : uploaded.config().localRetention(cleanup).ms();
+        return localMs < 0 || wholeMs < 0 ? Math.max(localMs, wholeMs) : Math.min(localMs, wholeMs);
+    }
+
+    private long deletableBelow(PartitionReplica replica, PartitionLog log) {
+        return remote.isTiered(config)
+                ? Math.min(replica.highWatermark(), log.remote().endOffset())
+                : replica.highWatermark();
+    }
+
+    private void advanceLogStart(PartitionReplica replica, PartitionLog log, long nowMs) {
         nextCheckMs = nowMs + schedule.intervalMs();
         boolean isTiered = remote.isTiered(config);
         if (isTiered ? config.compacts() : !config.deletes()) {
@@ -69,11 +112,7 @@ final class RetentionEnforcer {
                 isClockSound() ? OptionalLong.of(partition.loop().clock().wallMs()) : OptionalLong.empty();
         // A tiered log drops only what the quorum knows to be uploaded. RemoteLog applies the whole retention.
         long start = isTiered
-                ? RetentionPolicy.logStart(
-                        log.retained(),
-                        remote.config().localRetention(config),
-                        Math.min(replica.highWatermark(), log.remote().endOffset()),
-                        wallMs)
+                ? logStart(log, remote.config().localRetention(config), deletableBelow(replica, log), wallMs)
                 : releasedStart(log, replica.highWatermark(), wallMs);
         if (start > log.logStartOffset()) {
             partition.on(new ReplicaEvent.RetentionDue(start));
@@ -81,13 +120,19 @@ final class RetentionEnforcer {
     }
 
     private long releasedStart(PartitionLog log, long highWatermark, OptionalLong wallMs) {
-        long expired = RetentionPolicy.logStart(log.retained(), config.retention(), highWatermark, wallMs);
+        long expired = logStart(log, config.retention(), highWatermark, wallMs);
         hold.expiredBelow(expired);
         long heldFrom = hold.heldFrom();
         if (expired <= Math.max(heldFrom, log.logStartOffset())) {
             return expired;
         }
         nextCheckMs = partition.loop().clock().nowMs();
-        return RetentionPolicy.logStart(log.retained(), config.retention(), heldFrom, wallMs);
+        return logStart(log, config.retention(), heldFrom, wallMs);
+    }
+
+    private long logStart(PartitionLog log, RetentionConfig retention, long endOffset, OptionalLong wallMs) {
+        return Math.max(
+                RetentionPolicy.logStart(log.retained(), retention, endOffset, wallMs),
+                Math.min(overdue.expiredBelow(), endOffset));
     }
 }

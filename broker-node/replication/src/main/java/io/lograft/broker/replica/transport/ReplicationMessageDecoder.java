@@ -62,7 +62,8 @@ final class ReplicationMessageDecoder {
                         following.getStartOver(),
                         following.getHighWatermark(),
                         following.getProducers(),
-                        following.getTombstonesGoneBelow()));
+                        following.getTombstonesGoneBelow(),
+                        LeaderLogStateCodec.decode(following.getLogState())));
     }
 
     private static void deliver(ReplicaAppend append, long streamId, BiConsumer<PartitionId, ReplicaEvent> replicas) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.transport;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.replica.FollowerReadState;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.model.ErrorCode;
@@ -27,7 +28,7 @@ public final class ReplicationMessageEncoder {
         this.partition = id.partition();
     }
 
-    public Following encode(ReplicaEffect.SendFollowing following, ByteString producers) {
+    public Following encode(ReplicaEffect.SendFollowing following, ByteString producers, SourceLogState logState) {
         return Following.newBuilder()
                 .setTopicId(topicId)
                 .setPartition(partition)
@@ -37,6 +38,7 @@ public final class ReplicationMessageEncoder {
                 .setStartOver(following.startOver())
                 .setHighWatermark(following.highWatermark())
                 .setProducers(producers)
+                .setLogState(LeaderLogStateCodec.encode(logState))
                 .setTombstonesGoneBelow(following.tombstonesGoneBelow())
                 .build();
     }

@@ -4,6 +4,7 @@ import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.LogReadFailures;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
@@ -254,6 +255,6 @@ public final class LeaderOffsetLookup {
 
     static OffsetLookupResult unreadable(ReplicaRuntime partition, IOException broken) {
         partition.readFailed(broken);
-        return Refused.of(ErrorCode.STORAGE_ERROR, partition.name() + ": " + broken.getMessage());
+        return new Refused(LogReadFailures.of(partition.topicPartition(), broken), Optional.empty(), -1);
     }
 }

@@ -5,6 +5,8 @@ import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
 import java.util.Optional;
 
 /** The result of an {@link OffsetLookupQuery}: an offset or a refusal. */
@@ -44,8 +46,12 @@ public sealed interface OffsetLookupResult {
     }
 
     /** This broker cannot serve the query now. */
-    record Refused(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch)
-            implements OffsetLookupResult {
+    record Refused(Failure failure, Optional<BrokerId> leader, int leaderEpoch)
+            implements OffsetLookupResult, FailedResult {
+        public Refused(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch) {
+            this(new Failure(code, message), leader, leaderEpoch);
+        }
+
         static Refused of(ErrorCode code, String message) {
             return new Refused(code, message, Optional.empty(), -1);
         }

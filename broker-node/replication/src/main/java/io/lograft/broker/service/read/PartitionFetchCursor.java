@@ -5,6 +5,7 @@ import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.replica.runtime.LogReadFailures;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
@@ -170,7 +171,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
             if (isAtFollower) {
                 sendToLeader();
             } else {
-                refuse(ErrorCode.STORAGE_ERROR, name() + ": " + failed.getMessage());
+                refuse(new FetchDecision.Refused(
+                        LogReadFailures.of(partition.topicPartition(), failed), Optional.empty(), -1, -1, -1, -1));
             }
         }
         return Batches.NONE;

@@ -21,6 +21,11 @@ public record SchemaIdJump(int floor) {
         return new SchemaIdJump(Math.clamp((reached / STEP + 2L * jumpCount) * STEP, 0, Integer.MAX_VALUE - STEP));
     }
 
+    /** Returns the jump for a log that has lost so many records. Each may have assigned an id, and one may have been a jump. */
+    public static SchemaIdJump afterLoss(SchemaRegistryImage rest, long lostCount) {
+        return after(rest, 2 + Math.clamp(lostCount / STEP, 0, STEP));
+    }
+
     /** Decides the jump. Idempotent. */
     public SchemaRegistryWriteResult<SchemaTransfer.Outcome> decide(SchemaRegistryImage image) {
         SchemaRegistryRecord skipped =

@@ -78,6 +78,20 @@ public final class SchemaRegistryImage {
         return next;
     }
 
+    /**
+     * Returns this image without the versions whose schema is missing, as after a damaged range of the log was given up. It is
+     * the same object if there are none.
+     *
+     * @param ids the schemas to check
+     */
+    public SchemaRegistryImage withoutDanglingVersions(Set<SchemaId> ids) {
+        return apply(ids.stream()
+                .filter(id -> !schemas.containsKey(id))
+                .flatMap(id -> uses.of(id).stream())
+                .<SchemaRegistryRecord>map(SchemaRegistryRecord.NoVersion::new)
+                .toList());
+    }
+
     private void put(Schema schema) {
         SchemaId id = schema.id();
         remove(id);

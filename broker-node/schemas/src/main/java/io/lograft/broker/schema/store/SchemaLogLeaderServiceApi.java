@@ -3,9 +3,13 @@ package io.lograft.broker.schema.store;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.LogReadFailures;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.schema.registry.SchemaIdJump;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.service.OffsetPreservingAppender;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
@@ -90,6 +94,50 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
         });
     }
 
+    /**
+     * Makes the registry skip the ids that damaged records may have assigned. It must be committed before a range is given up,
+     * because the log shows no loss afterwards.
+     */
+    public CompletableFuture<Void> skipIdsOfDamagedRecords() {
+        return calls.run(this::appendIdJump);
+    }
+
+    private void appendIdJump() {
+        ReplicaRuntime partition = leaderPartition();
+        long endOffset = confirmedEnd(partition);
+        SchemaRegistryImage readable = SchemaRegistryImage.EMPTY;
+        long offset = partition.view().logStartOffset();
+        long lostCount = 0;
+        for (DamagedRange range : partition.log().damage().ranges()) {
+            readable = replay(readable, partition, offset, Math.min(endOffset, range.startOffset()));
+            lostCount += range.endOffset() - range.startOffset();
+            offset = range.endOffset();
+        }
+        readable = replay(readable, partition, offset, endOffset);
+        AppendSchemaLogRequest.Builder jump =
+                AppendSchemaLogRequest.newBuilder().setOffset(endOffset);
+        SchemaIdJump.afterLoss(readable, lostCount)
+                .decide(readable)
+                .records()
+                .forEach(record -> jump.addEntries(SchemaRegistryRecordCodec.encode(record)));
+        if (jump.getEntriesCount() > 0) {
+            append(partition, jump.build());
+        }
+    }
+
+    private static SchemaRegistryImage replay(
+            SchemaRegistryImage before, ReplicaRuntime partition, long fromOffset, long endOffset) {
+        SchemaRegistryImage replayed = before;
+        for (long offset = fromOffset; offset < endOffset; ) {
+            ReadSchemaLogResponse.Builder page = ReadSchemaLogResponse.newBuilder();
+            offset = addEntries(partition, offset, endOffset, page);
+            replayed = replayed.apply(page.getEntriesList().stream()
+                    .map(SchemaRegistryRecordCodec::decode)
+                    .toList());
+        }
+        return replayed;
+    }
+
     private ReplicaRuntime leaderPartition() {
         return SchemaLogGrpcClient.topicIn(image.get())
                 .flatMap(topic -> partitions.find(new PartitionId(topic.id(), 0)))
@@ -138,7 +186,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
             return batches.sizeBytes() == 0 ? endOffset : batches.nextOffset();
         } catch (IOException failed) {
             partition.readFailed(failed);
-            throw GrpcErrors.exception(ErrorCode.STORAGE_ERROR, partition.name() + ": " + failed.getMessage());
+            throw GrpcErrors.exception(LogReadFailures.of(partition.topicPartition(), failed));
         }
     }
 

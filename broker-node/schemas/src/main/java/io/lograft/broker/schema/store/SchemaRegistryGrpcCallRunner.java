@@ -6,6 +6,7 @@ import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.wire.GrpcErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -14,6 +15,8 @@ import java.util.function.Supplier;
  * many. Thread-safe.
  */
 public record SchemaRegistryGrpcCallRunner(BoundedVirtualThreadExecutor threads) {
+    private static final String TOO_MANY = "too many calls to the schema registry are waiting";
+
     public <R> void serve(StreamObserver<R> client, Supplier<R> work) {
         Runnable task = () -> GrpcUnaryResponder.respondLater(
                 client,
@@ -22,7 +25,16 @@ public record SchemaRegistryGrpcCallRunner(BoundedVirtualThreadExecutor threads)
                         ? new Failure(refused.fault().code(), refused.getMessage())
                         : GrpcUnaryResponder.unexpected(thrown));
         if (!threads.tryExecute(task)) {
-            GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, "too many calls to the schema registry are waiting");
+            GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, TOO_MANY);
         }
+    }
+
+    /** Runs blocking work for another service's call. Throws if there are too many. */
+    CompletableFuture<Void> run(Runnable work) {
+        return CompletableFuture.runAsync(work, task -> {
+            if (!threads.tryExecute(task)) {
+                throw GrpcErrors.exception(ErrorCode.BUSY, TOO_MANY);
+            }
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.registry.LostSchemaRecovery;
+import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -11,7 +12,10 @@ import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
 import io.lograft.proto.v1.SchemaLogPlace;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -190,6 +194,7 @@ public final class SchemaRegistryStore {
         SchemaRegistryImage image = copy.image();
         SchemaLogPlace position = copy.position();
         LostSchemaRecovery lost = copy.lost();
+        Set<SchemaId> touched = new HashSet<>();
         ReadSchemaLogResponse page;
         do {
             page = log.read(request.setFrom(position).build());
@@ -197,13 +202,24 @@ public final class SchemaRegistryStore {
                 lost = copy.hasLoss() ? copy.lost() : new LostSchemaRecovery(copy.image());
                 image = SchemaRegistryImage.EMPTY;
             }
-            image = image.apply(page.getEntriesList().stream()
+            List<SchemaRegistryRecord> records = page.getEntriesList().stream()
                     .map(SchemaRegistryRecordCodec::decode)
-                    .toList());
+                    .toList();
+            records.forEach(record -> idThatMayDangle(record).ifPresent(touched::add));
+            image = image.apply(records);
             position = page.getNext();
         } while (!page.getIsLast());
+        image = image.withoutDanglingVersions(touched);
         copy = new Copy(image, position, lost.areMissingFrom(image) ? lost : LostSchemaRecovery.NONE);
         return copy;
+    }
+
+    private static Optional<SchemaId> idThatMayDangle(SchemaRegistryRecord record) {
+        return switch (record) {
+            case SchemaRegistryRecord.Version version -> Optional.of(version.id());
+            case SchemaRegistryRecord.NoSchema(SchemaId id) -> Optional.of(id);
+            default -> Optional.empty();
+        };
     }
 
     private <T> T withRetries(long untilMs, Supplier<T> attempt) {

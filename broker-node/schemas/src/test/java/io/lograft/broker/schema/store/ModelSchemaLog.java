@@ -41,6 +41,11 @@ public class ModelSchemaLog implements SchemaLog, Clock {
         epoch++;
     }
 
+    /** Removes records from the middle of the log. */
+    public void giveUp(long fromOffset, long toOffset) {
+        entries.subMap(fromOffset, toOffset).clear();
+    }
+
     /** Each record in a batch, as the segments have them. */
     public List<RecordBatch> batches() {
         return entries.values().stream()

@@ -80,6 +80,19 @@ class UncleanSchemaLogTest {
         assertThat(witness.current().schemaCount()).isZero();
     }
 
+    @Test
+    void aVersionWhoseSchemaWasGivenUpIsDropped() {
+        register(witness, "lost", "\"int\"");
+        long endOffset = log.endOffset();
+        register(witness, "same", "\"int\"");
+        SchemaVersion kept = register(witness, "kept", "\"long\"");
+        log.giveUp(0, endOffset);
+
+        SchemaRegistryImage after = new SchemaRegistryStore(log, log).current();
+
+        assertThat(after.allVersions().map(after::describe)).containsExactly(kept);
+    }
+
     private static SchemaVersion register(
             SchemaRegistryStore store, String subject, String text, SchemaReference... references) {
         SchemaRegistrationRequest registration = new SchemaRegistrationRequest(

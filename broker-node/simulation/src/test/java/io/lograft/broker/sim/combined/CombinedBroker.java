@@ -130,6 +130,7 @@ final class CombinedBroker {
         uploads = startUploads();
         RemoteLogReader remote =
                 new RemoteLogReader(store, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), remoteLoop);
+        member.repairs().readBucketBy(remote.repairs()::read);
         intakes = new ProduceBatchDispatcher.Environment(member.registry(), facts, loops);
         offsets =
                 new LeaderOffsetLookup(member.registry(), facts, barrier, partition -> process::serve, remote.times());

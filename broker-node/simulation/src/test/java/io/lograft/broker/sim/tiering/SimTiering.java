@@ -93,7 +93,9 @@ public final class SimTiering {
                 world::nextLong);
         new RemoteLogScheduler(context, settings, partition -> new TieringMistakes(cluster, process, partition))
                 .start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
-        return new RemoteLogReader(calls, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), loop);
+        RemoteLogReader reader = new RemoteLogReader(calls, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), loop);
+        process.member().repairs().readBucketBy(reader.repairs()::read);
+        return reader;
     }
 
     // ---- faults

@@ -131,7 +131,7 @@ public final class SimTransactionHost {
 
     // ---- producers
 
-    CompletableFuture<TransactionReply> init(
+    public CompletableFuture<TransactionReply> init(
             String id, int timeoutMs, Optional<TransactionalProducerIdAndEpoch> present) {
         int inForceMs = mutation == Mutation.TRANSACTIONS_NEVER_TIME_OUT
                 ? (int) TransactionSettings.DEFAULT.timeoutMsMax()
@@ -155,7 +155,7 @@ public final class SimTransactionHost {
         return transactions.add(id, producer, participants, connection);
     }
 
-    CompletableFuture<TransactionReply> end(
+    public CompletableFuture<TransactionReply> end(
             String id,
             TransactionalProducerIdAndEpoch producer,
             Outcome outcome,

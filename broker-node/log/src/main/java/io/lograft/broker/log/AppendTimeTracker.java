@@ -1,0 +1,138 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.CheckpointFile;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
+import io.lograft.broker.log.state.AppendTimes;
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.SourceLogState;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Keeps a log's {@link AppendTimes}, and their file. Records get their time about once a second, so an append costs
+ * nothing. The file is not fsynced: without it, records only look younger than they are. Owned by the partition loop.
+ */
+final class AppendTimeTracker {
+    private static final String FILE = "/append-times";
+    private static final long SAVE_INTERVAL_MS_MAX = 600_000;
+    private static final int STEPS_PER_SAVE = 10;
+
+    private final PartitionFiles files;
+    private AppendTimes times;
+    private long saveAtMs = Long.MAX_VALUE;
+
+    /** Whether a segment may have records that are older than its first local append. */
+    private boolean hasCopiedSegments = true;
+
+    /** The log that is being copied. It is forgotten once this log has reached its end. */
+    private SourceLogState source = SourceLogState.UNKNOWN;
+
+    AppendTimeTracker(PartitionFiles files) throws IOException {
+        this.files = files;
+        this.times = read(files);
+    }
+
+    /** Returns the saved times, or none if the file is missing or damaged. */
+    static AppendTimes read(PartitionFiles files) throws IOException {
+        return CheckpointFile.read(files.store(), files.directory() + FILE)
+                .flatMap(AppendTimes::parse)
+                .orElse(AppendTimes.NONE);
+    }
+
+    AppendTimes times() {
+        return times;
+    }
+
+    SourceLogState source() {
+        return source;
+    }
+
+    void inherit(SourceLogState newSource, LogConfig config) {
+        source = newSource;
+        if (!source.appendTimes().isEmpty()) {
+            times = times.with(source.appendTimes()).thinned(stepMs(config));
+            hasCopiedSegments = true;
+            saveAtMs = Math.min(saveAtMs, source.appendTimes().getFirst().timeMs() + saveIntervalMs(config));
+        }
+    }
+
+    /** Returns the time from which the producer of a batch that is appended now counts as idle. */
+    long producerTimeOf(BatchHeader batch, long nowMs) {
+        Long atSource =
+                batch.lastOffset() < source.endOffset() ? source.producerTimes().get(batch.producerId()) : null;
+        return atSource == null ? times.timeOf(batch, nowMs) : Math.min(atSource, nowMs);
+    }
+
+    /** Gives a time to the records that have none. */
+    void update(List<Segment> segments, EpochHistory epochs, LogConfig config, long nowMs) {
+        long end = segments.getLast().nextOffset();
+        if (epochs.lastEpoch() >= 0 && !times.covers(epochs.lastEpoch(), end - 1)) {
+            List<AppendTimes.Mark> marks = times.marks().isEmpty() ? ofClosed(segments, epochs, nowMs) : List.of();
+            times = times.with(marks)
+                    .with(List.of(new AppendTimes.Mark(epochs.lastEpoch(), end, nowMs)))
+                    .thinned(stepMs(config));
+            saveAtMs = Math.min(saveAtMs, nowMs + saveIntervalMs(config));
+        }
+        if (end >= source.endOffset()) {
+            source = SourceLogState.UNKNOWN;
+        }
+        // During a copy each new segment would be old at once, and be closed at the next tick.
+        if (hasCopiedSegments && !times.covers(epochs.lastEpoch(), end)) {
+            hasCopiedSegments = false;
+            for (Segment segment : segments) {
+                segment.notBegunAfter(times.timeOf(epochs.epochAt(segment.baseOffset()), segment.baseOffset(), nowMs));
+            }
+        }
+    }
+
+    /** Estimates the times of a log without the file. A file's time or a timestamp may be wrong, so the later counts. */
+    private static List<AppendTimes.Mark> ofClosed(List<Segment> segments, EpochHistory epochs, long nowMs) {
+        return segments.subList(0, segments.size() - 1).stream()
+                .map(Segment::retained)
+                .map(closed -> new AppendTimes.Mark(
+                        epochs.epochAt(closed.nextOffset() - 1),
+                        closed.nextOffset(),
+                        Math.min(nowMs, Math.max(closed.lastAppendMs(), closed.maxTimestampMs()))))
+                .toList();
+    }
+
+    private static long saveIntervalMs(LogConfig config) {
+        return Math.min(SAVE_INTERVAL_MS_MAX, config.rollAgeMs());
+    }
+
+    private static long stepMs(LogConfig config) {
+        return saveIntervalMs(config) / STEPS_PER_SAVE;
+    }
+
+    /** Describes a segment for retention, with the time at which the partition got its last record. */
+    SegmentRetentionInfo retained(Segment segment, EpochHistory epochs) {
+        SegmentRetentionInfo local = segment.retained();
+        long last = local.nextOffset() - 1;
+        return new SegmentRetentionInfo(
+                local.baseOffset(),
+                local.nextOffset(),
+                local.sizeBytes(),
+                local.maxTimestampMs(),
+                times.timeOf(epochs.epochAt(last), last, local.lastAppendMs()));
+    }
+
+    boolean isSaveDue(long nowMs) {
+        return nowMs >= saveAtMs;
+    }
+
+    /** Writes the times if they have changed. */
+    void save() throws IOException {
+        if (saveAtMs == Long.MAX_VALUE) {
+            return;
+        }
+        try {
+            CheckpointFile.replaceWithoutFsync(files.store(), files.directory() + FILE, times.lines());
+            saveAtMs = Long.MAX_VALUE;
+        } catch (DiskFullException full) {
+            saveAtMs += SAVE_INTERVAL_MS_MAX;
+        }
+    }
+}

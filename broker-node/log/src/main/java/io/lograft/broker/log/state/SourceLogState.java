@@ -1,0 +1,30 @@
+package io.lograft.broker.log.state;
+
+import io.lograft.record.BatchHeader;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The state of a log that its batches do not show. A replica that copies the batches inherits it, and so expires and
+ * compacts like its source.
+ *
+ * @param endOffset the source's log end offset, or 0 if its producers are unknown
+ * @param producerTimes the time of each producer's last append, by producer id. Any other producer of a copied batch
+ *     below {@code endOffset} has expired
+ * @param cleanedTo the source is compacted below this offset
+ * @param tombstoneHorizonMs when the first tombstone below {@code cleanedTo} may be removed
+ */
+public record SourceLogState(
+        List<AppendTimes.Mark> appendTimes,
+        long endOffset,
+        Map<Long, Long> producerTimes,
+        long cleanedTo,
+        long tombstoneHorizonMs) {
+    /** The state of a source that reports none, such as a leader of version 0.5.0. */
+    public static final SourceLogState UNKNOWN = new SourceLogState(List.of(), 0, Map.of(), 0, 0);
+
+    /** Returns true if the source no longer knows the producer of this batch. */
+    public boolean hasExpiredProducerOf(BatchHeader batch) {
+        return batch.lastOffset() < endOffset && batch.hasProducer() && !producerTimes.containsKey(batch.producerId());
+    }
+}

@@ -1,0 +1,178 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.repair.GiveUpRequest;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.RepairBatches;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+
+/**
+ * Finds and repairs damage in this broker's replicas, and serves the repairs of other brokers. Each log directory has a {@link
+ * LogDirectoryRepairer} with its own thread, and a {@link LogDirectoryScrubber} and a {@link VerifyReplicaHandler} that share
+ * another. Thread-safe.
+ */
+public final class RepairService implements HostedReplicas.Repairs {
+    /** The parts of the broker that repairs use. The loop only keeps their timers. */
+    public record Context(
+            LogDirectoryControllerLink controller, EventLoop loop, LogDirectoryRegistry hosts, PeerCalls peers) {}
+
+    /** A range that is damaged in this broker's replica. It is unavailable if no other copy of it has been found. */
+    public record Damage(PartitionId id, DamagedRange range, boolean isUnavailable) {
+        public long startOffset() {
+            return range.startOffset();
+        }
+
+        public long endOffset() {
+            return range.endOffset();
+        }
+    }
+
+    /** Reads a partition's batches from remote storage. */
+    public interface Bucket {
+        /** Returns what the committed objects have at this offset. The future fails if the store cannot tell. */
+        CompletableFuture<RepairBatches> read(MetadataRecord.RemoteLogRecord pointer, long offset);
+    }
+
+    private final LogDirectoryControllerLink controller;
+    private final RepairSourceClient sources;
+    private final KeptCopyHandler keptCopies;
+    private final SetAsideLogCleaner cleaner;
+    private final LogDirectoryRegistry hosts;
+    private final Map<DirectoryId, LogDirectoryRepairer> repairers = new LinkedHashMap<>();
+    private final Map<DirectoryId, VerifyReplicaHandler> verifiers = new HashMap<>();
+    private final List<LogDirectoryScrubber> scrubs = new ArrayList<>();
+
+    public RepairService(Context broker, ThreadSource threads, ScrubConfig config) {
+        hosts = broker.hosts();
+        controller = broker.controller();
+        sources = new RepairSourceClient(broker, this::verify);
+        keptCopies = new KeptCopyHandler(controller, hosts, threads);
+        cleaner = new SetAsideLogCleaner(controller, broker.loop(), hosts, keptCopies, sources::damageOf);
+        for (LogDirectoryRegistry.Host host : hosts.all()) {
+            Executor scrubThread = threads.workers("scrub", 1);
+            LogDirectoryRepairer repairer =
+                    new LogDirectoryRepairer(broker, host, threads.workers("repair", 1), sources, config);
+            repairers.put(host.id(), repairer);
+            verifiers.put(host.id(), new VerifyReplicaHandler(scrubThread, repairer));
+            if (config.bytesPerSecond() > 0) {
+                scrubs.add(new LogDirectoryScrubber(broker, host, scrubThread, config, repairer));
+            }
+        }
+    }
+
+    /** Makes remote storage a source of repairs. */
+    public void readBucketBy(Bucket reader) {
+        sources.readBucketBy(reader);
+    }
+
+    public void start() {
+        scrubs.forEach(LogDirectoryScrubber::start);
+    }
+
+    public void stop() {
+        cleaner.stop();
+        repairers.values().forEach(LogDirectoryRepairer::stop);
+    }
+
+    /** Returns the scrub of each directory, or an empty list if scrubbing is disabled. */
+    public List<LogDirectoryScrubber> scrubs() {
+        return List.copyOf(scrubs);
+    }
+
+    public List<LogDirectoryRepairer> repairers() {
+        return List.copyOf(repairers.values());
+    }
+
+    @Override
+    public boolean readFailed(DirectoryId directory, PartitionId id, IOException failure) {
+        return repairers.get(directory).readFailed(id, failure);
+    }
+
+    @Override
+    public void reviewSetAsideLogs() {
+        cleaner.wake();
+    }
+
+    @Override
+    public void stillDamaged(DirectoryId directory, PartitionId id) {
+        repairers.get(directory).stillDamaged(id);
+    }
+
+    /** Returns the damage that is not repaired yet. A failed directory is reported as a whole, so its replicas are left out. */
+    public List<Damage> damaged() {
+        return hosts.usable().stream()
+                .flatMap(host -> host.replicas().replicas().stream())
+                .flatMap(replica -> replica.log().damage().ranges().stream()
+                        .map(range -> new Damage(
+                                replica.id(),
+                                range,
+                                replica.log()
+                                        .damage()
+                                        .known()
+                                        .unavailableFrom(range.startOffset())
+                                        .isPresent())))
+                .toList();
+    }
+
+    /** Serves a peer's request, even if scrubbing is disabled on this broker. */
+    public CompletableFuture<VerifyReplicaResponse> verify(VerifyReplicaRequest request) {
+        PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
+        if (request.getListsKeptCopies()) {
+            return keptCopies.list(id);
+        }
+        if (request.hasKeptCopy()) {
+            return keptCopies.read(id, request.getKeptCopy(), request.getOffset());
+        }
+        return withReplica(
+                        id,
+                        (directory, replica) -> request.getListsDamage()
+                                ? VerifyReplicaHandler.listDamage(replica, controller.image())
+                                : verifiers.get(directory).verify(replica, request))
+                .orElseThrow(
+                        () -> GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, "no replica of " + id + " runs here"));
+    }
+
+    /**
+     * Asks all sources for a damaged range once more, and then replaces it with batches without records. The other replicas take
+     * those like any repair. The future fails with a {@link RequestFailedException}, for example if this broker does not lead.
+     */
+    public CompletableFuture<GiveUpRequest.Result> giveUp(PartitionId id, GiveUpRequest request) {
+        return withReplica(id, (directory, replica) -> repairers.get(directory).giveUp(replica, request))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new RequestFailedException(ErrorCode.NOT_LEADER, "no replica of " + id + " runs here")));
+    }
+
+    private <T> Optional<T> withReplica(PartitionId id, BiFunction<DirectoryId, ReplicaRuntime, T> action) {
+        return hosts.usable().stream()
+                .flatMap(host -> host
+                        .replicas()
+                        .replica(id)
+                        .filter(running -> !running.hasFailed())
+                        .map(replica -> action.apply(host.id(), replica))
+                        .stream())
+                .findFirst();
+    }
+}

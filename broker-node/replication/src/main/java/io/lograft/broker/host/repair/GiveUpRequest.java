@@ -1,0 +1,88 @@
+package io.lograft.broker.host.repair;
+
+import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.GiveUpPlanner;
+import io.lograft.broker.log.state.PartitionProducerStatus;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** An operator's request to give up the records of a damaged range. */
+public record GiveUpRequest(DamagedRange range, Mode mode) {
+    /** What the operator accepts. */
+    public enum Mode {
+        /** Nothing is changed. */
+        DRY_RUN,
+        /** The range is given up if no copy has it, and no other record is affected. */
+        SAFE,
+        /** The range is given up even if a source may still have it, or a transaction must be aborted. */
+        FORCED
+    }
+
+    /**
+     * What giving up the range means.
+     *
+     * @param doubtful the sources that may still have the records
+     * @param aborted the transactions that began before the range, and count as aborted because their outcome is unknown
+     */
+    public record Result(List<RepairSource> doubtful, List<PartitionProducerStatus> aborted) {
+        /** Returns the first offset of each aborted transaction. */
+        public List<Long> abortedOffsets() {
+            return aborted.stream().map(PartitionProducerStatus::openOffset).toList();
+        }
+    }
+
+    /** Creates a request for the offsets from {@code startOffset} to below {@code endOffset}. */
+    public GiveUpRequest(long startOffset, long endOffset, Mode mode) {
+        this(new DamagedRange(startOffset, endOffset), mode);
+    }
+
+    /**
+     * Returns why the request is refused, if it is.
+     *
+     * @param damaged the replica's damaged ranges after the last search
+     * @param plan empty if the range is not among them
+     */
+    public Optional<Failure> refusal(
+            List<DamagedRange> damaged, Optional<GiveUpPlanner.Plan> plan, List<RepairSource> doubtful) {
+        if (plan.isEmpty()) {
+            return Optional.of(new Failure(
+                    ErrorCode.INVALID_REQUEST,
+                    range + " are not a damaged range; "
+                            + (damaged.isEmpty()
+                                    ? "no damage is known"
+                                    : "the damaged ranges are " + listed(damaged))));
+        }
+        if (plan.get().earlierRange().isPresent()) {
+            return Optional.of(new Failure(
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    "transactions may reach from the damage at "
+                            + plan.get().earlierRange().get() + " into this range; give up that range first"));
+        }
+        List<Long> undecided = plan.get().undecided().stream()
+                .map(PartitionProducerStatus::openOffset)
+                .toList();
+        String transactions = "the range may have ended the transactions that begin at offset " + listed(undecided);
+        if (plan.get().batches().isEmpty()) {
+            return Optional.of(new Failure(
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    transactions
+                            + ", and has too few offsets to abort them all; only deleting the records before offset "
+                            + range.endOffset() + " removes it"));
+        }
+        if (mode == Mode.SAFE && !doubtful.isEmpty()) {
+            return Optional.of(new Failure(ErrorCode.UNSAFE_CHANGE, listed(doubtful) + " may still have " + range));
+        }
+        if (mode == Mode.SAFE && !undecided.isEmpty()) {
+            return Optional.of(new Failure(
+                    ErrorCode.UNSAFE_CHANGE, transactions + "; their outcome is unknown, so they would be aborted"));
+        }
+        return Optional.empty();
+    }
+
+    private static String listed(List<?> items) {
+        return items.stream().map(Object::toString).collect(Collectors.joining(", "));
+    }
+}

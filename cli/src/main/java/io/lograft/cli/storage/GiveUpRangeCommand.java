@@ -1,0 +1,140 @@
+package io.lograft.cli.storage;
+
+import io.lograft.cli.CliCommandResult;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.Terminal;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.Operations.GiveUpMode;
+import io.lograft.client.Operations.GiveUpResult;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code partition give-up-range}: drops the records of one damaged range that no copy has. */
+@Command(
+        name = "give-up-range",
+        description = "Give up the records of a damaged range that no copy has, so that readers continue after it."
+                + " This cannot be undone. Asks for confirmation on a terminal.",
+        footer = {"", "Example:", "  lograft partition give-up-range orders:3 --offsets 50-59 --dry-run"})
+final class GiveUpRangeCommand extends ConnectedCommand {
+    @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
+    private String topic;
+
+    @Parameters(paramLabel = "PARTITION", description = "Number of the partition.")
+    private int number;
+
+    @Option(
+            names = "--offsets",
+            paramLabel = "FIRST-LAST",
+            required = true,
+            converter = OffsetsConverter.class,
+            description = "The first and the last offset of the range, as partition explain shows them.")
+    private Offsets offsets;
+
+    @Option(
+            names = "--force",
+            description = "Also if an unreachable copy may have the records, or a transaction must be aborted.")
+    private boolean isForced;
+
+    @Option(names = "--execute", description = "Do not ask for confirmation.")
+    private boolean isExecute;
+
+    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
+    private boolean isDryRun;
+
+    record Offsets(long first, long last) {}
+
+    static final class OffsetsConverter implements ITypeConverter<Offsets> {
+        private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
+
+        @Override
+        public Offsets convert(String text) {
+            Matcher parts = RANGE.matcher(text);
+            if (!parts.matches() || Long.parseLong(parts.group(1)) > Long.parseLong(parts.group(2))) {
+                throw new TypeConversionException("'" + text + "' is not a range like 50-59");
+            }
+            return new Offsets(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+        }
+    }
+
+    private record GivenUp(
+            String topic,
+            int partition,
+            long firstOffset,
+            long lastOffset,
+            boolean dryRun,
+            boolean changed,
+            List<String> doubtfulSources,
+            List<Long> abortedTransactionOffsets,
+            String lostState) {}
+
+    @Override
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
+        if (isDryRun || (!isExecute && Terminal.isInteractive())) {
+            GiveUpResult plan = giveUp(cluster, GiveUpMode.DRY_RUN);
+            String preview = "would give up " + describe(plan);
+            if (isDryRun) {
+                return CliCommandResult.of(json(plan, false), out -> {
+                    preview.lines().forEach(out::println);
+                    out.println("nothing was changed");
+                });
+            }
+            preview.lines().forEach(context.err()::println);
+            if (!Terminal.confirms("Give up these records for good?", context.err())) {
+                return CliCommandResult.of(json(plan, false), "nothing was changed");
+            }
+        }
+        GiveUpResult result = giveUp(cluster, isForced ? GiveUpMode.FORCED : GiveUpMode.SAFE);
+        return CliCommandResult.of(
+                json(result, true),
+                out -> ("gave up " + describe(result)).lines().forEach(out::println));
+    }
+
+    private GiveUpResult giveUp(Lograft cluster, GiveUpMode mode) {
+        TopicPartition partition = CliContext.partition(topic, number);
+        try {
+            return cluster.admin().operations().giveUpRange(partition, offsets.first(), offsets.last() + 1, mode);
+        } catch (LograftException refused) {
+            throw refused.code() == ErrorCode.UNSAFE_CHANGE
+                    ? new LograftException(refused.failure().withAdvice("to accept that, add --force"))
+                    : refused;
+        }
+    }
+
+    private String describe(GiveUpResult result) {
+        String condition = isForced ? "" : " (needs --force)";
+        List<String> lines = new ArrayList<>();
+        lines.add("offsets " + offsets.first() + " to " + offsets.last() + " of " + topic + "-" + number);
+        result.doubtfulSources().forEach(source -> lines.add(source + " may still have these records" + condition));
+        result.abortedTransactionOffsets()
+                .forEach(
+                        offset -> lines.add("this aborts the transaction that begins at offset " + offset + condition));
+        if (!result.lostState().isEmpty()) {
+            lines.add(result.lostState());
+        }
+        return String.join("\n  ", lines);
+    }
+
+    private GivenUp json(GiveUpResult result, boolean isChanged) {
+        return new GivenUp(
+                topic,
+                number,
+                offsets.first(),
+                offsets.last(),
+                isDryRun,
+                isChanged,
+                result.doubtfulSources(),
+                result.abortedTransactionOffsets(),
+                result.lostState());
+    }
+}
