@@ -105,14 +105,14 @@ public final class Operations {
         DRY_RUN,
         /** The call fails with UNSAFE_CHANGE if a source may still have the records, or a transaction must be aborted. */
         SAFE,
-        /** The range is given up in those cases too. */
+        /** The range is given up in those cases too, unless that source is one of the partition's replicas. */
         FORCED
     }
 
     /**
      * The consequences of giving up a range, besides the loss of its records.
      *
-     * @param doubtfulSources the places that may still have the records, such as "broker 3"
+     * @param doubtfulSources the places that may still have the records, such as "remote storage"
      * @param abortedTransactionOffsets the first offsets of the transactions that are aborted in this partition
      * @param lostState what the coordinator of an internal topic loses, for people; empty for other topics
      */

@@ -4,6 +4,7 @@ import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
 import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -225,6 +226,10 @@ final class IcebergTableWriterTask implements Runnable {
         try {
             source.poll(POLL).forEach(record -> round.add(IcebergCommitRecordBuffer.Entry.of(record)));
         } catch (LograftException failed) {
+            if (failed.code() == ErrorCode.RECORDS_DAMAGED && !job.isUntilEnd()) {
+                // The other partitions continue, and the table's status names the range.
+                return;
+            }
             TableSourceTopicReader.Divergence divergence =
                     TableSourceTopicReader.Divergence.in(failed).orElseThrow(() -> failed);
             core.reached(source.marks());

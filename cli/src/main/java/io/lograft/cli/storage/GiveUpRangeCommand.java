@@ -43,7 +43,8 @@ final class GiveUpRangeCommand extends ConnectedCommand {
 
     @Option(
             names = "--force",
-            description = "Also if an unreachable copy may have the records, or a transaction must be aborted.")
+            description =
+                    "Also if remote storage or a kept copy may have the records, or a transaction must be aborted.")
     private boolean isForced;
 
     @Option(names = "--execute", description = "Do not ask for confirmation.")

@@ -162,14 +162,16 @@ class GiveUpRangeTest {
                         .err())
                 .contains("the damaged ranges are offsets 1 to 1");
         brokers.stop(List.of(follower));
-        assertThat(operator.runs(GIVE_UP + " --dry-run"))
-                .contains("broker " + follower + " may still have", "nothing was changed");
+        assertThat(operator.tries(GIVE_UP + " --force --execute").err())
+                .contains("the replica on broker " + follower + " may still have", "reassign");
+
+        List<Integer> others = new ArrayList<>(partition(cluster).replicas());
+        others.remove(Integer.valueOf(follower));
+        cluster.admin().reassignPartitions(Map.of(ORDERS, others), ReassignmentOptions.unlimited());
+        operator.sees(GIVE_UP + " --dry-run", "(?s)a kept copy on broker " + follower + " .*nothing was changed");
         assertThat(operator.tries(GIVE_UP + " --execute").err()).contains("UNSAFE_CHANGE", "add --force");
         brokers.restart(List.of(follower));
-        Eventually.holds(
-                Operator.WAIT,
-                "the follower is back",
-                () -> partition(cluster).isr().size() == 3);
+        addReplica(cluster, follower);
     }
 
     @Test
@@ -191,6 +193,7 @@ class GiveUpRangeTest {
         damageEverywhere(topics);
 
         operator.sees("group describe kept", "cannot be loaded: offsets .* are damaged");
+        operator.sees("group list", "cannot be loaded: offsets .* are damaged");
         operator.sees("schema list", "RECORDS_DAMAGED");
         assertThat(brokers.ids().stream().map(brokers::said).collect(Collectors.joining()))
                 .contains("the transactions cannot be loaded", "the queues cannot be loaded");

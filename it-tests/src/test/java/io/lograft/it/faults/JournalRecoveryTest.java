@@ -51,7 +51,7 @@ class JournalRecoveryTest {
     Path directory;
 
     @Test
-    void acknowledgedRecordsComeBackFromTheJournalsAndADamagedBlockLosesItsReplicas() throws Exception {
+    void acknowledgedRecordsComeBackFromTheJournalsAndADamagedBlockIsRepaired() throws Exception {
         brokers.start(directory);
         List<String> written = write();
 
@@ -68,8 +68,9 @@ class JournalRecoveryTest {
         }
         brokers.restart(brokers.ids());
 
-        assertThat(brokers.said(3)).contains("this replica is lost", ".log is damaged at position");
-        assertThat(brokers.said(1) + brokers.said(2)).doesNotContain("this replica is lost");
+        Eventually.holds(PATIENCE, "the repair", () -> brokers.said(3).contains("are repaired from"));
+        assertThat(brokers.said(3)).contains(".log is damaged at position");
+        assertThat(brokers.said(1) + brokers.said(2)).doesNotContain("this replica is lost", "are damaged");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             awaitInSync(cluster);
             assertThat(read(cluster, written.size())).containsExactlyInAnyOrderElementsOf(written);

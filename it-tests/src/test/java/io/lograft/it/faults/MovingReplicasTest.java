@@ -92,6 +92,13 @@ class MovingReplicasTest {
         }
         System.out.println("answers to requests for other replicas: " + outcomes);
         assertThat(outcomes.keySet()).isSubsetOf(EXPECTED).contains(ErrorCode.NONE);
+        Eventually.holds(
+                HEALING_MAX,
+                "the logs of removed replicas are released",
+                () -> brokers.ids().stream()
+                        .flatMap(id ->
+                                Stream.of(brokers.logDirectory(id).toFile().list()))
+                        .noneMatch(name -> name.endsWith("-removed")));
         brokers.stop(brokers.ids());
         files.assertSameEverywhere(brokers);
         assertNothingElse(replicas);

@@ -192,19 +192,29 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     /**
      * Queries every active core on this broker. Rather than return an incomplete list, it fails with a
      * {@link TimeoutException} if a shard loads for too long, and with a {@link RejectedExecutionException} if a loop
-     * is overloaded.
+     * is overloaded or a shard cannot be loaded.
      */
     public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> query) {
         List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
         for (var hosted : shards.values()) {
             CompletableFuture<Collection<T>> part = new CompletableFuture<>();
             parts.add(part);
-            if (!hosted.loop().tryExecute(() -> hosted.shard().collect(query, part::complete))) {
+            if (!hosted.loop().tryExecute(() -> collect(hosted.shard(), query, part))) {
                 part.completeExceptionally(new RejectedExecutionException(
                         "the loop of some " + kind.topic().contents() + " is overloaded"));
             }
         }
         return joined(parts).orTimeout(COLLECT_WITHIN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private <T> void collect(
+            CoordinatorShard<C, Q, A> shard, Function<C, Collection<T>> query, CompletableFuture<Collection<T>> part) {
+        shard.collect(
+                query,
+                found -> shard.loadFailure()
+                        .ifPresentOrElse(
+                                cause -> part.completeExceptionally(new RejectedExecutionException(cause)),
+                                () -> part.complete(found)));
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -274,6 +275,11 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     /** Runs a read-only query now. Unlike {@link #collect}, the result is empty while the core is loading. */
     public <T> Collection<T> sample(Function<C, Collection<T>> query) {
         return state == State.ACTIVE ? query.apply(core) : List.of();
+    }
+
+    /** Returns why the log could not be loaded, if this broker leads it and the last attempt has failed. */
+    Optional<String> loadFailure() {
+        return Optional.ofNullable(loadFailure);
     }
 
     /** The leader epoch in which the core was loaded. */

@@ -66,12 +66,15 @@ record DamagedReplicaFindings(List<DamagedReplica> damaged) {
 
     private static Finding atLeader(DamagedReplica one) {
         String what = "is damaged at its leader, " + location(one);
+        String giveUp = "lograft partition give-up-range " + arguments(one) + " --offsets " + one.offset() + "-"
+                + (one.endOffset() - 1);
         return one.isUnavailable()
                 ? new Finding(
                         what + ", and no intact copy has been found, so readers get an error there",
-                        START_PEERS + "; otherwise accept the loss: lograft partition give-up-range " + arguments(one)
-                                + " --offsets " + one.offset() + "-" + (one.endOffset() - 1))
-                : new Finding(what + ", so readers and new replicas wait there for the repair", START_PEERS);
+                        START_PEERS + "; otherwise accept the loss: " + giveUp)
+                : new Finding(
+                        what + ", so readers and new replicas wait there for the repair",
+                        START_PEERS + "; if the damage stays, see what is lost: " + giveUp + " --dry-run");
     }
 
     private static String explainCommand(DamagedReplica one) {

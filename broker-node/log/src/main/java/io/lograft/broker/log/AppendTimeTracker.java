@@ -20,9 +20,18 @@ final class AppendTimeTracker {
     private static final long SAVE_INTERVAL_MS_MAX = 600_000;
     private static final int STEPS_PER_SAVE = 10;
 
+    /**
+     * How long a clock must have been behind the marks before it replaces them. Either may be wrong, and a wrong clock
+     * would make all records look old.
+     */
+    private static final long CLOCK_DOUBT_MS = 86_400_000;
+
     private final PartitionFiles files;
     private AppendTimes times;
     private long saveAtMs = Long.MAX_VALUE;
+
+    /** When the clock was first found to be behind the newest mark; Long.MAX_VALUE while it is not. */
+    private long behindSinceMs = Long.MAX_VALUE;
 
     /** Whether a segment may have records that are older than its first local append. */
     private boolean hasCopiedSegments = true;
@@ -69,15 +78,21 @@ final class AppendTimeTracker {
     /** Gives a time to the records that have none. */
     void update(List<Segment> segments, EpochHistory epochs, LogConfig config, long nowMs) {
         long end = segments.getLast().nextOffset();
-        if (epochs.lastEpoch() >= 0 && !times.covers(epochs.lastEpoch(), end - 1)) {
+        if (end >= source.endOffset()) {
+            source = SourceLogState.UNKNOWN;
+        }
+        boolean isBehind = times.isAfter(nowMs);
+        behindSinceMs = isBehind ? Math.min(behindSinceMs, nowMs) : Long.MAX_VALUE;
+        if (isBehind && nowMs - behindSinceMs < CLOCK_DOUBT_MS) {
+            return;
+        }
+        segments.forEach(segment -> segment.notAppendedAfter(nowMs));
+        if (epochs.lastEpoch() >= 0 && (isBehind || !times.covers(epochs.lastEpoch(), end - 1))) {
             List<AppendTimes.Mark> marks = times.marks().isEmpty() ? ofClosed(segments, epochs, nowMs) : List.of();
             times = times.with(marks)
                     .with(List.of(new AppendTimes.Mark(epochs.lastEpoch(), end, nowMs)))
                     .thinned(stepMs(config));
             saveAtMs = Math.min(saveAtMs, nowMs + saveIntervalMs(config));
-        }
-        if (end >= source.endOffset()) {
-            source = SourceLogState.UNKNOWN;
         }
         // During a copy each new segment would be old at once, and be closed at the next tick.
         if (hasCopiedSegments && !times.covers(epochs.lastEpoch(), end)) {
@@ -107,16 +122,20 @@ final class AppendTimeTracker {
         return saveIntervalMs(config) / STEPS_PER_SAVE;
     }
 
-    /** Describes a segment for retention, with the time at which the partition got its last record. */
+    /**
+     * Describes a segment for retention, with the time at which the partition got its last record. The timestamps of
+     * damaged records are unknown, so they count as that time.
+     */
     SegmentRetentionInfo retained(Segment segment, EpochHistory epochs) {
         SegmentRetentionInfo local = segment.retained();
         long last = local.nextOffset() - 1;
+        long lastAppendMs = times.timeOf(epochs.epochAt(last), last, local.lastAppendMs());
         return new SegmentRetentionInfo(
                 local.baseOffset(),
                 local.nextOffset(),
                 local.sizeBytes(),
-                local.maxTimestampMs(),
-                times.timeOf(epochs.epochAt(last), last, local.lastAppendMs()));
+                segment.damage().isEmpty() ? local.maxTimestampMs() : Math.max(local.maxTimestampMs(), lastAppendMs),
+                lastAppendMs);
     }
 
     boolean isSaveDue(long nowMs) {

@@ -14,7 +14,7 @@ public final class DamagedRangeException extends CorruptLogException {
                 range + " are damaged" + consequence
                         + (view.damage().unavailableFrom(range.startOffset()).isPresent()
                                 ? "; no other copy of them has been found"
-                                : "; they are being repaired"),
+                                : "; the broker is searching for another copy"),
                 view.segment(view.segmentOf(range.startOffset())).log().path(),
                 0,
                 range.startOffset());

@@ -12,10 +12,9 @@ import io.lograft.broker.log.state.EpochHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /**
  * Reads the intact batches of logs on which no replica runs, for the repair of another copy. It changes no file, and needs
@@ -59,13 +58,13 @@ public final class KeptLogReader {
 
     private RepairBatches read(PartitionFiles files, long offset, int bytesMax, List<IOException> readErrors)
             throws IOException {
-        NavigableSet<Long> bases = new TreeSet<>(files.offsets(PartitionFiles.LOG_SUFFIX));
-        Long base = bases.floor(offset);
-        long endOffset = Objects.requireNonNullElse(bases.higher(offset), Long.MAX_VALUE);
+        NavigableMap<Long, String> segments = files.segmentPaths();
+        Long base = segments.floorKey(offset);
+        long endOffset = Objects.requireNonNullElse(segments.higherKey(offset), Long.MAX_VALUE);
         if (base == null) {
             return RepairBatches.noneBefore(endOffset);
         }
-        try (LogFile log = store.open(files.path(base, PartitionFiles.LOG_SUFFIX), FileStore.OpenMode.READ)) {
+        try (LogFile log = store.open(segments.get(base), FileStore.OpenMode.READ)) {
             IndexFile.View index = readIndex(files.path(base, PartitionFiles.INDEX_SUFFIX));
             // The stored leader epochs may be outdated. The log that takes the batches checks them against its own.
             SegmentWalker walker = new SegmentWalker(
@@ -91,7 +90,7 @@ public final class KeptLogReader {
             RepairBatches batches = new RepairBatches(intact.batches(), intact.nextOffset(), readCompaction(files));
             // A rebuild writes fillers for damage below the log start, where another replica may still need the
             // records.
-            return base.equals(bases.first()) && batches.compaction().isEmpty()
+            return base.equals(segments.firstKey()) && batches.compaction().isEmpty()
                     ? batches.takeWhile(batch -> !RepairBatchPolicy.isFiller(batch))
                     : batches;
         }

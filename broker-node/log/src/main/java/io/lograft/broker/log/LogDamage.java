@@ -8,6 +8,7 @@ import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
@@ -164,11 +165,25 @@ public final class LogDamage {
      * damaged. Returns false without room or links. It also does if the partition has a log there already, so that repeated attempts keep only one.
      */
     public boolean setAsideSegments() throws IOException {
+        if (new DamagedLogQuarantine(contents.files().store())
+                .list()
+                .containsValue(new PartitionId(topicId, name.partition()))) {
+            return false;
+        }
+        try {
+            return setAside(contents.segments());
+        } catch (DiskFullException full) {
+            return false;
+        }
+    }
+
+    private boolean setAside(List<Segment> segments) throws IOException {
         return new TruncatedLogArchive(contents.files().store())
                 .setAsideLinks(
                         name,
                         new PartitionFiles.Metadata(topicId, contents.view().flushMode()),
-                        contents.segments());
+                        contents.epochs(),
+                        segments);
     }
 
     // ---- repairing
@@ -196,11 +211,7 @@ public final class LogDamage {
         }
         if (rebuild.lacksUnreadableBytes()) {
             // A read error may pass, so the old file may still be the only copy of some records.
-            new TruncatedLogArchive(contents.files().store())
-                    .keepLink(
-                            name,
-                            new PartitionFiles.Metadata(topicId, contents.view().flushMode()),
-                            old);
+            setAside(List.of(old));
         }
         replay = null;
         compactions.beginRepair(rebuild.compaction());

@@ -31,6 +31,7 @@ final class LogSegmentMaintenance {
     private LongSupplier markersNeededFrom = () -> Long.MAX_VALUE;
 
     private long compactingBelow;
+    private boolean isCopying;
 
     /** The segment whose records below the log start are to be erased. It counts only while it is the first one. */
     private Segment toErase;
@@ -56,7 +57,6 @@ final class LogSegmentMaintenance {
     }
 
     boolean tick(long nowMs) throws IOException {
-        contents.segments().forEach(segment -> segment.notAppendedAfter(nowMs));
         // Most logs are idle, and all of them come here once a second. The steps that free space come first.
         boolean hasExpired =
                 contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
@@ -119,7 +119,16 @@ final class LogSegmentMaintenance {
                 compactions.nextHorizonMs());
     }
 
+    /** Makes sure that the source's state is not applied to batches that do not come from there. */
+    void endCopy() {
+        if (isCopying) {
+            inherit(SourceLogState.UNKNOWN);
+            isCopying = false;
+        }
+    }
+
     void inherit(SourceLogState source) {
+        isCopying = true;
         contents.appendTimes().inherit(source, contents.config());
         compactions.inherit(
                 source,

@@ -23,8 +23,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -72,6 +74,9 @@ record PartitionFiles(FileStore store, String directory) {
 
     /** The content of {@code partition.metadata}. */
     record Metadata(TopicId topicId, FlushMode flushMode) {}
+
+    /** A file with a {@link #swapPath}. */
+    private record Swap(String path, long baseOffset, long endOffset) {}
 
     String path(long offset, String suffix) {
         return directory + "/" + digits(offset) + suffix;
@@ -157,18 +162,37 @@ record PartitionFiles(FileStore store, String directory) {
 
     /** Finishes the segment swaps that were in progress. Their indexes are rebuilt. */
     void finishSwaps() throws IOException {
+        for (Swap swap : swaps()) {
+            finishSwap(swap.path(), swap.baseOffset(), swap.endOffset());
+        }
+    }
+
+    private List<Swap> swaps() throws IOException {
+        List<Swap> swaps = new ArrayList<>();
         for (String name : store.list(directory)) {
             boolean isSwap =
                     name.length() == 2 * OFFSET_DIGITS + 1 + SWAP_SUFFIX.length() && name.endsWith(SWAP_SUFFIX);
             OptionalLong base = isSwap ? parseOffset(name.substring(0, OFFSET_DIGITS)) : OptionalLong.empty();
             if (base.isPresent()) {
                 OptionalLong end = parseOffset(name.substring(OFFSET_DIGITS + 1, 2 * OFFSET_DIGITS + 1));
-                finishSwap(name, base.getAsLong(), end.orElse(0));
+                swaps.add(new Swap(directory + "/" + name, base.getAsLong(), end.orElse(0)));
             }
         }
+        return swaps;
     }
 
-    private void finishSwap(String name, long base, long end) throws IOException {
+    /** Returns the paths of the segment files by base offset, with unfinished swaps in the place of what they replace. */
+    NavigableMap<Long, String> segmentPaths() throws IOException {
+        NavigableMap<Long, String> paths = new TreeMap<>();
+        offsets(LOG_SUFFIX).forEach(base -> paths.put(base, path(base, LOG_SUFFIX)));
+        for (Swap swap : swaps()) {
+            paths.keySet().removeIf(base -> base >= swap.baseOffset() && base < swap.endOffset());
+            paths.put(swap.baseOffset(), swap.path());
+        }
+        return paths;
+    }
+
+    private void finishSwap(String swap, long base, long end) throws IOException {
         for (String suffix : List.of(INDEX_SUFFIX, TIME_INDEX_SUFFIX, ABORTS_SUFFIX, LOG_SUFFIX)) {
             for (long offset : offsets(suffix)) {
                 boolean isReplacedByName = offset == base && suffix.equals(LOG_SUFFIX);
@@ -178,7 +202,7 @@ record PartitionFiles(FileStore store, String directory) {
             }
         }
         store.syncDirectory(directory);
-        store.rename(directory + "/" + name, path(base, LOG_SUFFIX));
+        store.rename(swap, path(base, LOG_SUFFIX));
         store.syncDirectory(directory);
     }
 

@@ -96,6 +96,7 @@ public final class PartitionLog {
      */
     public AppendResult.Appended appendAsLeader(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
             throws IOException {
+        maintenance.endCopy();
         return appender.appendAsLeader(batch, header, leaderEpoch, nowMs);
     }
 
@@ -107,6 +108,7 @@ public final class PartitionLog {
     /** Appends as leader a batch that comes from another log, and keeps its times. */
     public AppendResult.Appended appendWithItsTimes(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
             throws IOException {
+        maintenance.endCopy();
         return appender.appendWithItsTimes(batch, header, leaderEpoch, nowMs);
     }
 
@@ -441,7 +443,7 @@ public final class PartitionLog {
         return maintenance.stateForCopy(fromOffset, timesFrom);
     }
 
-    /** Takes the state of the log that the next batches come from. A new leader passes {@link SourceLogState#UNKNOWN}. */
+    /** Takes the state of the log that the next batches come from. It applies until the first append as leader. */
     public void inherit(SourceLogState source) {
         maintenance.inherit(source);
     }

@@ -57,9 +57,13 @@ final class ProducerStateLimiter implements AutoCloseable {
         dropOverflow(nowMs);
     }
 
-    /** Forgets a producer that has expired in the log which this one copies. */
+    /**
+     * Forgets a producer that has expired in the log which this one copies. That needs no snapshot, because a replay
+     * dates the producer by the inherited append times.
+     */
     void expireNow(long producerId) {
-        forget(() -> states.expireNow(producerId));
+        states.expireNow(producerId);
+        count();
     }
 
     private void dropOverflow(long nowMs) {

@@ -44,6 +44,7 @@ public final class SegmentRebuild {
 
     private CompactionCheckpoint compaction;
     private boolean hasFilledTransactionalRecords;
+    private boolean lacksUnreadableBytes;
     private int lastEpoch;
 
     // These are null until the first write, so that a search without result costs nothing.
@@ -108,7 +109,9 @@ public final class SegmentRebuild {
     /** Copies the rest of the segment, and makes the new files durable. */
     public void finish() throws IOException {
         copyBelow(old.nextOffset());
-        if (filled.isEmpty() && lacksUnreadableBytes()) {
+        lacksUnreadableBytes =
+                !written.damage().isEmpty() && walker.readFailure().isPresent();
+        if (filled.isEmpty() && lacksUnreadableBytes) {
             throw walker.readFailure().orElseThrow();
         }
         writeBuffer();
@@ -213,9 +216,9 @@ public final class SegmentRebuild {
         return truncations == view.truncations() && now.tombstonesGoneBelow() == tombstonesGoneAtStart;
     }
 
-    /** Returns true if damage remains that a read error may have caused. */
-    boolean lacksUnreadableBytes() {
-        return !written.damage().isEmpty() && walker.readFailure().isPresent();
+    /** Returns true if damage remains that a read error may have caused. The old file is then set aside. */
+    public boolean lacksUnreadableBytes() {
+        return lacksUnreadableBytes;
     }
 
     CompactionCheckpoint compaction() {
@@ -224,9 +227,12 @@ public final class SegmentRebuild {
 
     /**
      * Returns the filled ranges for which the log's aborted transactions must be computed again. That is needed if their abort
-     * markers differ from the known ones, or if they may bring back aborted records that compaction had removed.
+     * markers differ from the known ones, or if they may bring back aborted records that the cleaner had removed.
      */
     List<ProducerStateGap> gaps() {
+        // Retention has the cleaner rewrite the first segment of any topic.
+        boolean mayBeCleaned =
+                isCompacted || old.baseOffset() == view.segment(0).baseOffset();
         List<ProducerStateGap> gaps = new ArrayList<>();
         for (DamagedRange range : filled()) {
             List<AbortedTransaction> aborted = view.aborted(range.startOffset(), range.endOffset());
@@ -236,7 +242,7 @@ public final class SegmentRebuild {
                     .collect(Collectors.toSet());
             Set<Long> found =
                     filledAbortMarkers.stream().filter(range::contains).collect(Collectors.toSet());
-            if (!known.equals(found) || (hasFilledTransactionalRecords && isCompacted)) {
+            if (!known.equals(found) || (hasFilledTransactionalRecords && mayBeCleaned)) {
                 gaps.add(new ProducerStateGap(
                         range,
                         aborted.stream()

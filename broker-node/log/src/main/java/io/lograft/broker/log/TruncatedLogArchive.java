@@ -4,7 +4,7 @@ import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.model.PartitionId;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -108,26 +108,14 @@ public final class TruncatedLogArchive {
         }
     }
 
-    /** Keeps a segment that cannot be copied, if its file still exists and the file system has links. */
-    void keepLink(TopicPartition name, PartitionFiles.Metadata metadata, Segment segment) throws IOException {
-        PartitionFiles unfinished = unfinished(name, metadata);
-        store.createDirectory(unfinished.directory());
-        if (!store.link(segment.log().path(), unfinished.path(segment.baseOffset(), PartitionFiles.LOG_SUFFIX))) {
-            delete(unfinished.directory());
-            return;
-        }
-        unfinished.writeFirstMetadata(metadata);
-        store.syncDirectory(unfinished.directory());
-        adopt(unfinished.directory(), name, metadata.topicId());
-    }
-
-    /** See {@link LogDamage#setAsideSegments}. */
-    boolean setAsideLinks(TopicPartition name, PartitionFiles.Metadata metadata, List<Segment> segments)
+    /**
+     * Links segments into the {@link DamagedLogQuarantine}. Returns false if the file system has no links.
+     *
+     * @param epochs of their log. They tell whether an unclean election came later, and so may have given up these records
+     */
+    boolean setAsideLinks(
+            TopicPartition name, PartitionFiles.Metadata metadata, EpochHistory epochs, List<Segment> segments)
             throws IOException {
-        DamagedLogQuarantine quarantine = new DamagedLogQuarantine(store);
-        if (quarantine.list().containsValue(new PartitionId(metadata.topicId(), name.partition()))) {
-            return false;
-        }
         PartitionFiles unfinished = unfinished(name, metadata);
         try {
             store.createDirectory(unfinished.directory());
@@ -138,15 +126,17 @@ public final class TruncatedLogArchive {
             }
             if (hasLinks) {
                 unfinished.writeFirstMetadata(metadata);
+                unfinished.writeEpochs(epochs);
                 store.syncDirectory(unfinished.directory());
-                quarantine.adopt(unfinished.directory(), name, metadata.topicId(), DamagedLogQuarantine.Reason.DAMAGED);
+                new DamagedLogQuarantine(store)
+                        .adopt(unfinished.directory(), name, metadata.topicId(), DamagedLogQuarantine.Reason.DAMAGED);
             } else {
                 delete(unfinished.directory());
             }
             return hasLinks;
         } catch (DiskFullException full) {
             delete(unfinished.directory());
-            return false;
+            throw full;
         }
     }
 

@@ -6,7 +6,6 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.move.ReplicaFileCopier;
 import io.lograft.broker.log.state.PartitionProducerStatus;
-import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -108,11 +107,59 @@ final class InheritedLogStateTest {
         writeKeys();
         compactLeader();
         copyUpTo(1);
-        copy.log.inherit(SourceLogState.UNKNOWN);
         copy.append(Compactions.batch("c", "1", "c", "2"), 1, NOW_MS);
         copy.flush();
         copy.log.tick(NOW_MS);
         assertThat(copy.log.compactionCheckpoint().cleanedTo()).isOne();
+    }
+
+    @Test
+    void aCopyThatLeadsBeforeItIsCompleteKeepsItsNewProducers() throws IOException {
+        writeKeys();
+        copyUpTo(1);
+        copy.append(Batches.ofProducer(7, 0, 0, "new"), 1, NOW_MS);
+        assertThat(producers(copy)).containsExactly(7L);
+    }
+
+    @Test
+    void producersThatHaveExpiredAtTheLeaderCauseNoSnapshots() throws IOException {
+        for (int id = 1; id <= 200; id++) {
+            write(Batches.ofProducer(id, 0, 0, "expired"), 1_000);
+        }
+        leader.log.expireProducers(NOW_MS);
+        copyUpTo(200);
+        assertThat(copy.store.list(LogHarness.NAME.toString()))
+                .filteredOn(name -> name.endsWith(".snapshot"))
+                .isEmpty();
+    }
+
+    @Test
+    void aClockThatIsBehindForSomeHoursMakesNoRecordOlder() throws IOException {
+        write(Batches.of(-1, "before"), NOW_MS);
+        write(Batches.of(-1, "by the wrong clock"), 1_000);
+        leader.log.tick(1_000);
+        leader.log.updateAppendTimes(DAY_MS / 2);
+        assertThat(leader.log.appendTimes().timeOf(0, 0, Long.MAX_VALUE)).isEqualTo(NOW_MS);
+
+        leader.log.updateAppendTimes(NOW_MS + 1);
+        assertThat(leader.log.appendTimes().timeOf(0, 1, Long.MAX_VALUE)).isEqualTo(NOW_MS + 1);
+    }
+
+    @Test
+    void theTimesOfAClockThatWasAheadAreReplacedAfterADay() throws IOException {
+        write(Batches.of(-1, "by the wrong clock"), 100 * NOW_MS);
+        leader.log.updateAppendTimes(NOW_MS);
+        leader.log.updateAppendTimes(NOW_MS + DAY_MS);
+        assertThat(leader.log.appendTimes().timeOf(0, 0, Long.MAX_VALUE)).isEqualTo(NOW_MS + DAY_MS);
+    }
+
+    @Test
+    void aLogOpensIfItsAppendTimesCannotBeRead() throws IOException {
+        write(Batches.of(1_000, "kept"), 1_000);
+        leader.closeCleanly(1);
+        ((FaultyFileStore) leader.store).failReads(LogHarness.NAME + "/append-times");
+        leader.open(NOW_MS);
+        assertThat(leader.log.logEndOffset()).isOne();
     }
 
     private void writeKeys() throws IOException {

@@ -82,6 +82,15 @@ final class KeptLogReaderTest {
     }
 
     @Test
+    void aCompactedSegmentIsReadBeforeItHasItsName() throws IOException {
+        PartitionFiles files = new PartitionFiles(store, FOLDER);
+        store.rename(
+                FIRST,
+                files.swapPath(0, files.offsets(PartitionFiles.LOG_SUFFIX).get(1)));
+        assertThat(missingOffsets()).isEmpty();
+    }
+
+    @Test
     void aReadErrorDoesNotProveThatARangeIsMissing() throws IOException {
         store.flipBit(FIRST, 30, 0);
         assertThat(reader.hasAnyOf(FOLDER, List.of(new DamagedRange(0, 1), new DamagedRange(END, END + 5))))

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.GiveUpPlanner;
+import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.ForwardingStore;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchBuilder;
@@ -20,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -48,7 +53,7 @@ final class LogDamageTest {
     }
 
     /** Two producers have overlapping transactions with alternating outcomes. Each batch has one offset. */
-    private static LogHarness written(FaultyFileStore disk) throws IOException {
+    private static LogHarness written(FileStore disk) throws IOException {
         LogHarness written = LogHarness.created(disk, CONFIG);
         for (int number = 0; number < END / 6; number++) {
             int epoch = 1 + number / 3;
@@ -202,6 +207,44 @@ final class LogDamageTest {
         harness.checkpoint(END);
 
         assertThat(store.exists(segment(0))).isFalse();
+    }
+
+    @Test
+    void aSegmentWhoseNewestRecordIsDamagedDoesNotExpireEarly() throws IOException {
+        long dayMs = 86_400_000;
+        store = new FaultyFileStore();
+        store.clock(() -> 6 * dayMs);
+        harness = LogHarness.created(store, CONFIG);
+        harness.append(Batches.of(0, "old"), 1, 0);
+        harness.append(Batches.of(6 * dayMs, "new"), 1, 6 * dayMs);
+        long sizeBytes = harness.log.sizeBytes();
+        harness.closeCleanly(2);
+        store.cut(segment(0), (int) sizeBytes - 10);
+        harness.open(6 * dayMs);
+        RetentionConfig tenDays = new RetentionConfig(10 * dayMs, -1);
+
+        assertThat(harness.log.damage().ranges()).containsExactly(new DamagedRange(1, 2));
+        assertThat(RetentionPolicy.logStart(harness.log.retained(), tenDays, 2, OptionalLong.of(15 * dayMs)))
+                .isZero();
+        assertThat(RetentionPolicy.logStart(harness.log.retained(), tenDays, 2, OptionalLong.of(16 * dayMs)))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void abortedRecordsThatAnErasureHasRemovedStayAbortedWhenAPeerBringsThemBack() throws IOException {
+        damage(Moment.RUNNING, () -> {});
+        harness.log.advanceLogStart(1);
+        harness.log.requestErasure();
+        harness.checkpoint(END);
+        harness.log.compacted(Compactions.begin(harness.log, END, 1_000).run());
+        // The offsets 0 and 1 have only headers now, and 1 was aborted.
+        store.flipBit(segment(0), BatchHeader.SIZE_BYTES + 30, 1);
+        assertThat(Repairs.scrub(harness.log)).containsExactly(new DamagedRange(1, 2));
+
+        Repairs.fillFrom(harness.log, peer);
+
+        assertThat(Transactions.readCommitted(harness.log, 1, END, 200))
+                .isEqualTo(Transactions.readCommitted(peer, 1, END, 200));
     }
 
     @Test
@@ -370,6 +413,26 @@ final class LogDamageTest {
     void anUnreadableSegmentIsNotReplacedWithZeros() throws IOException {
         damage(Moment.RUNNING, () -> store.failReads(segment(0)));
         assertThatThrownBy(() -> harness.log.damage().beginRebuild(0).finish()).hasMessageContaining("cannot be read");
+    }
+
+    @Test
+    void aPartlyFilledUnreadableSegmentIsSetAsideAndNotKeptForGood() throws IOException {
+        store = new FaultyFileStore();
+        harness = written(new ForwardingStore(store) {
+            @Override
+            public boolean link(String path, String secondPath) throws IOException {
+                open(secondPath, OpenMode.REPLACE).close();
+                return true;
+            }
+        });
+        store.failReads(segment(0));
+        Repairs.scrub(harness.log);
+        Repairs.fill(
+                harness.log,
+                offset -> offset == 0 ? peer.damage().readIntact(0, 1) : RepairBatches.noneBefore(Long.MAX_VALUE));
+
+        assertThat(new DamagedLogQuarantine(store).list()).hasSize(1);
+        assertThat(new TruncatedLogArchive(store).list()).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
@@ -10,6 +11,7 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +47,32 @@ final class TruncatedLogArchiveTest {
             assertThat(rescued.epochs()).containsExactly(new EpochStart(1, 1));
             assertThat(rescued.logEndOffset()).isEqualTo(6);
             rescued.abandon();
+        }
+    }
+
+    @Test
+    void theSegmentsOfAFollowerThatStartsOverStayReadableAndAreNotArchivedForAnOlderElection() throws IOException {
+        NioFileStore store = new NioFileStore(root);
+        try (LogDirectory directory = LogDirectory.open(store, "")) {
+            PartitionLog log =
+                    directory.createPartition(LogHarness.NAME, LogHarness.ID, FlushMode.COMMIT, LogHarness.SMALL);
+            for (int i = 0; i < 6; i++) {
+                log.appendAsLeader(Batches.of(1_000, "old".repeat(130)), 5, 1_000);
+            }
+            RepairBatches last = log.damage().readIntact(5, 1);
+
+            assertThat(log.damage().setAsideSegments()).isTrue();
+            log.startOver(0, 9, List.of());
+            log.appendAsLeader(Batches.of(1_000, "new"), 6, 1_000);
+            log.abandon();
+
+            assertThat(new DamagedLogQuarantine(store).list().keySet())
+                    .singleElement()
+                    .satisfies(folder -> assertThat(
+                                    new KeptLogReader(store).read(folder, 5, 1).batches())
+                            .isEqualTo(last.batches()));
+            assertThat(directory.keepDamaged(LogHarness.NAME, LogHarness.ID, 5)).isEmpty();
+            assertThat(directory.keepDamaged(LogHarness.NAME, LogHarness.ID, 6)).hasSize(1);
         }
     }
 }

@@ -142,7 +142,9 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
             boolean isGone = e.code() == ErrorCode.UNKNOWN_TOPIC || e.code() == ErrorCode.UNKNOWN_PARTITION;
             // A damaged batch stays where it is until the client skips it.
             boolean isStuck = e.code() == ErrorCode.CORRUPT_BATCH;
-            if (!e.code().isRetriable() || isStuck || (isGone && !hasGroup)) {
+            // A damaged range comes as a warning, so that the client keeps its other partitions.
+            boolean mayPass = e.code().isRetriable() || e.code() == ErrorCode.RECORDS_DAMAGED;
+            if (!mayPass || isStuck || (isGone && !hasGroup)) {
                 throw e;
             }
         }

@@ -47,11 +47,17 @@ final class KeptCopyHandler {
                                 threads.workers("kept-copy", 1))));
     }
 
-    /** Lists a partition's copies. The future fails while a directory is being recovered. */
+    /**
+     * Lists a partition's copies. An offline directory may have one, so it counts as a copy that cannot be read. The future
+     * fails while a directory is being recovered.
+     */
     CompletableFuture<VerifyReplicaResponse> list(PartitionId id) {
         return serve(() -> {
-            CompletableFuture<VerifyReplicaResponse.Builder> all =
-                    CompletableFuture.completedFuture(VerifyReplicaResponse.newBuilder());
+            VerifyReplicaResponse.Builder offline = VerifyReplicaResponse.newBuilder();
+            if (!hosts.areAllUsable()) {
+                offline.addKeptCopiesBuilder().setFolder("an offline log directory");
+            }
+            CompletableFuture<VerifyReplicaResponse.Builder> all = CompletableFuture.completedFuture(offline);
             for (Host host : hosts.usable()) {
                 all = all.thenCombine(foldersIn(host, id), (response, folders) -> {
                     folders.forEach(folder -> response.addKeptCopiesBuilder()
@@ -69,8 +75,7 @@ final class KeptCopyHandler {
         Host host = hosts.usable().stream()
                 .filter(each -> each.id().toString().equals(copy.getDirectoryId()))
                 .findFirst()
-                .orElseThrow(() -> GrpcErrors.exception(
-                        ErrorCode.STORAGE_ERROR, "log directory " + copy.getDirectoryId() + " is offline"));
+                .orElseThrow(() -> GrpcErrors.exception(ErrorCode.STORAGE_ERROR, "the log directory is offline"));
         DirectoryReader reader = readers.get(host.id());
         return serve(() -> foldersIn(host, id)
                 .thenCompose(folders -> FileIoTask.supply(reader.thread(), () -> {

@@ -80,6 +80,11 @@ public final class LogDirectoryRegistry {
                 .toList();
     }
 
+    /** Returns false if a configured directory has failed, or could not be opened. */
+    boolean areAllUsable() {
+        return storages.isComplete();
+    }
+
     Set<DirectoryId> failed() {
         return storages.failed();
     }

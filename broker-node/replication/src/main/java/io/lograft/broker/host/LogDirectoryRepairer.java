@@ -131,7 +131,8 @@ public final class LogDirectoryRepairer {
             case READER_WAITS -> core.readerWaits(broker.loop().clock().nowMs());
             case NEW_BATCHES -> core.retryNow();
             case BATCH_SUSPECTED -> core.inspect(report.offset(), 1);
-            case SEGMENT_SUSPECTED -> core.inspect(report.offset(), Integer.MAX_VALUE);
+            case SEGMENT_SUSPECTED ->
+                core.inspectSegment(report.offset(), broker.loop().clock().nowMs());
         }
     }
 

@@ -7,11 +7,14 @@ import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.KeptLogCopy;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.VerifyReplicaRequest;
 import io.lograft.proto.v1.VerifyReplicaResponse;
+import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +27,7 @@ import java.util.function.Function;
 final class RepairSourceClient {
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
-    /** The offset of a request for a list. Version 0.5.0 then verifies nothing, and so answers with an empty list. */
+    /** The offset of a request for a list. Version 0.5.0 then answers with no list, or that it has no replica. */
     private static final long NO_OFFSET = Long.MAX_VALUE;
 
     private final RepairService.Context broker;
@@ -52,6 +55,10 @@ final class RepairSourceClient {
     /** Asks a broker for its kept copies of a partition. */
     CompletableFuture<List<RepairSource.KeptCopy>> keptCopies(BrokerId peer, PartitionId id) {
         return call(peer, request(id, NO_OFFSET).setListsKeptCopies(true))
+                .exceptionallyCompose(
+                        failure -> GrpcErrors.of(FutureErrors.unwrap(failure)).code() == ErrorCode.UNKNOWN_PARTITION
+                                ? CompletableFuture.completedFuture(VerifyReplicaResponse.getDefaultInstance())
+                                : CompletableFuture.failedFuture(failure))
                 .thenApply(response -> response.getKeptCopiesList().stream()
                         .map(copy -> new RepairSource.KeptCopy(peer, copy.getDirectoryId(), copy.getFolder()))
                         .toList());

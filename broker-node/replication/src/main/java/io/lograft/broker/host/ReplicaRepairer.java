@@ -92,7 +92,9 @@ final class ReplicaRepairer {
     /** Returns true if nothing needs to be remembered, given that no step is due. */
     boolean isOver() {
         return replica.isStopped()
-                || (damage.ranges().isEmpty() && damage.known().gaps().isEmpty());
+                || (damage.ranges().isEmpty()
+                        && damage.known().gaps().isEmpty()
+                        && !core.isBackingOff(context.loop().clock().nowMs()));
     }
 
     /** Begins the next step, which ends with a call of {@code stepEnded}. Returns false if none is due. */
@@ -175,7 +177,7 @@ final class ReplicaRepairer {
                         },
                         core::peerVerificationFailed);
             case RepairStep.TransferLeadership() -> {
-                replica.transferLeadership("it has damage that only a refill can repair");
+                replica.transferLeadership("it has damage that it cannot repair now");
                 stepEnded.run();
             }
             case RepairStep.Refill() -> {
@@ -212,6 +214,7 @@ final class ReplicaRepairer {
         try {
             finishRebuild();
         } catch (IOException failed) {
+            core.inspectionFailed(context.loop().clock().nowMs());
             abandonRebuild(failed);
         }
     }
@@ -254,6 +257,9 @@ final class ReplicaRepairer {
 
     private void writeRebuild(FileIoTask.Step write) {
         try {
+            if (replica.storage().areFilesHeld()) {
+                throw new IOException("the replica is being moved to another directory");
+            }
             write.run();
         } catch (IOException failed) {
             core.rebuildFailed(rebuild.endOffset());
@@ -297,6 +303,9 @@ final class ReplicaRepairer {
                     finished.filled().stream()
                             .findFirst()
                             .ifPresent(range -> context.sources().announce(replica, range.startOffset()));
+                    if (finished.lacksUnreadableBytes()) {
+                        replica.reportSetAside();
+                    }
                     if (!finished.filled().isEmpty()) {
                         core.replaced();
                     }

@@ -49,8 +49,9 @@ final class FollowerProgress {
      *
      * @param tombstonesNeededFrom the follower has no record that a tombstone below this offset deletes
      * @param goneBelowAtFollow compaction had removed the tombstones and markers below this offset before the session
+     * @param compactedBelowAtFollow the follower was told that the batches below this offset are compacted
      */
-    record CompactionBounds(long tombstonesNeededFrom, long goneBelowAtFollow) {}
+    record CompactionBounds(long tombstonesNeededFrom, long goneBelowAtFollow, long compactedBelowAtFollow) {}
 
     private final BrokerId id;
     private final FollowerSendState sendState = new FollowerSendState();
@@ -64,7 +65,7 @@ final class FollowerProgress {
     /** Invariants: {@code flushedOffset <= logEndOffset <= sentOffset}, and the log end never falls in a session. */
     private Acknowledged acknowledged = Acknowledged.NONE;
 
-    private CompactionBounds compaction = new CompactionBounds(0, 0);
+    private CompactionBounds compaction = new CompactionBounds(0, 0, 0);
 
     FollowerProgress(BrokerId id, long brokerEpoch, long nowMs) {
         this.id = id;
@@ -237,5 +238,10 @@ final class FollowerProgress {
      */
     boolean mayMissMarker(long markersGoneBelow) {
         return sentOffset() < markersGoneBelow && compaction.goneBelowAtFollow() < markersGoneBelow;
+    }
+
+    /** Returns whether a repair may have brought back superseded records that the follower would take for compacted. */
+    boolean mayGetSupersededRecords(long compactedBelow) {
+        return Math.max(sentOffset(), compactedBelow) < compaction.compactedBelowAtFollow();
     }
 }

@@ -139,7 +139,10 @@ final class LeaderRole {
         long tombstonesNeededFrom =
                 resumePoint.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow);
         follower.disconnect(nowMs);
-        follower.follow(event, resumePoint.offset(), new FollowerProgress.CompactionBounds(tombstonesNeededFrom, gone));
+        follower.follow(
+                event,
+                resumePoint.offset(),
+                new FollowerProgress.CompactionBounds(tombstonesNeededFrom, gone, log.compactedBelow()));
         effects.add(new ReplicaEffect.SendFollowing(
                 event.follower(),
                 event.streamId(),
@@ -274,6 +277,14 @@ final class LeaderRole {
                     nowMs,
                     ErrorCode.OFFSET_OUT_OF_RANGE,
                     "tombstones above offset " + follower.sentOffset() + " are compacted away",
+                    effects);
+            return;
+        }
+        if (follower.mayGetSupersededRecords(log.compactedBelow())) {
+            follower.refuse(
+                    nowMs,
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "after a repair, the log is compacted only below offset " + log.compactedBelow(),
                     effects);
             return;
         }

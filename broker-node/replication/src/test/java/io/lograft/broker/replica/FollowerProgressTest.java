@@ -65,7 +65,7 @@ class FollowerProgressTest {
                 new ReplicaEvent.FollowReceived(
                         ID, 1, 20, ReplicationStreamKind.IN_SYNC, 1, number, 0, 5, List.of(), 0),
                 5,
-                new FollowerProgress.CompactionBounds(0, 0));
+                new FollowerProgress.CompactionBounds(0, 0, 0));
     }
 
     private void acknowledge(long offset) {

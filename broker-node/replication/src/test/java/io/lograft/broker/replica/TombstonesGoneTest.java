@@ -100,6 +100,23 @@ final class TombstonesGoneTest {
     }
 
     @Test
+    void aCopyFollowsAgainOnceARepairHasUndoneSomeOfTheCompaction() {
+        SimLog log = log(0);
+        for (int i = 10; i < 100; i++) {
+            log.append(SimBatch.fromClient(-1, -1, -1, 1, "r" + i), 1);
+        }
+        log.compacted(90, 0);
+        ReplicaFixture f = leading(log);
+        f.follow(2, 1, 4, HISTORY, 0);
+        f.effects.clear();
+
+        log.compacted(70, 0);
+        f.ack(2, 1, 4, 4);
+
+        assertThat(f.only(ReplicaEffect.RefuseFollow.class).message()).contains("compacted only below offset 70");
+    }
+
+    @Test
     void aFollowerThatHasNotHeardOfLeavingTheIsrWaitsBeforeItStartsOver() {
         ReplicaFixture f = inSyncAndAskedToStartOver(15, 12);
 

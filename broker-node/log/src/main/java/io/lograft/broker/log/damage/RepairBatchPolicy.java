@@ -123,15 +123,12 @@ public record RepairBatchPolicy(EpochHistory epochs, Optional<CompactionCheckpoi
             return true;
         }
         long goneHere = compaction.get().tombstonesGoneBelow();
+        // Only cleanedTo proves that tombstones have been applied. The other offset is a guess after a lost checkpoint.
         boolean mayHaveDeletedValue = batch.recordCount() > 0
                 && goneHere > batch.baseOffset()
-                && copy.compaction().map(RepairBatchPolicy::appliedBelow).orElse(0L) < goneHere;
-        return !mayHaveDeletedValue && goneWithin(batch, copy) <= appliedBelow(compaction.get());
-    }
-
-    /** Returns the offset below which every tombstone has removed the values that it deletes. */
-    private static long appliedBelow(CompactionCheckpoint checkpoint) {
-        return Math.max(checkpoint.cleanedTo(), checkpoint.tombstonesGoneBelow());
+                && copy.compaction().map(CompactionCheckpoint::cleanedTo).orElse(0L) < goneHere;
+        return !mayHaveDeletedValue
+                && goneWithin(batch, copy) <= compaction.get().cleanedTo();
     }
 
     /** Returns the offset below which the copy may have removed tombstones from this batch, or 0 if it has removed none. */

@@ -62,6 +62,11 @@ public record AppendTimes(List<Mark> marks) {
         return Math.min(latestMs, marks.get(low).timeMs());
     }
 
+    /** Returns true if a mark has a later time than this. */
+    public boolean isAfter(long timeMs) {
+        return !marks.isEmpty() && marks.getLast().timeMs() > timeMs;
+    }
+
     public boolean covers(int leaderEpoch, long offset) {
         return !marks.isEmpty() && marks.getLast().covers(leaderEpoch, offset);
     }

@@ -63,6 +63,15 @@ final class RepairBatchPolicyTest {
     }
 
     @Test
+    void aLogThatHasLostItsCheckpointDoesNotCountAsCompacted() {
+        CompactionCheckpoint assumed = CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(100);
+        CompactionCheckpoint known = new CompactionCheckpoint(50, 40);
+        assertThat(choose(known, batch(10, 2), assumed)).isInstanceOf(RepairBatchPolicy.CompactedDifferently.class);
+        assertThat(choose(assumed, BatchRewriter.filler(10, 19, 2), known))
+                .isInstanceOf(RepairBatchPolicy.CompactedDifferently.class);
+    }
+
+    @Test
     void theBatchesOfALessCompactedCopyAreCompactedAgain() {
         RepairBatches copy = new RepairBatches(batch(10, 2), 11, Optional.of(new CompactionCheckpoint(30, 0)));
         assertThat(RepairBatchPolicy.afterTaking(

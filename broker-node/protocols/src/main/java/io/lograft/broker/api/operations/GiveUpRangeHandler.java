@@ -95,8 +95,13 @@ public final class GiveUpRangeHandler {
         }
         GiveUpRequest.Mode mode = request.getForce() ? GiveUpRequest.Mode.FORCED : GiveUpRequest.Mode.SAFE;
         if (topic.internalTopic().equals(Optional.of(InternalTopic.SCHEMAS))) {
-            // The dry run keeps a mistyped range from using up ids.
-            return giveUp(topic, request, GiveUpRequest.Mode.DRY_RUN)
+            // The dry run keeps a refused request from using up ids.
+            return repairs.giveUp(idOf(topic, request), rangeOf(request, GiveUpRequest.Mode.DRY_RUN))
+                    .thenAccept(consequences -> rangeOf(request, mode)
+                            .refusalOf(consequences)
+                            .ifPresent(refusal -> {
+                                throw new RequestFailedException(refusal);
+                            }))
                     .thenCompose(checked -> schemaIds.skipThoseOfDamagedRecords())
                     .thenCompose(skipped -> giveUp(topic, request, mode));
         }
@@ -105,16 +110,13 @@ public final class GiveUpRangeHandler {
 
     private CompletableFuture<GiveUpRangeResponse> giveUp(
             TopicImage topic, GiveUpRangeRequest request, GiveUpRequest.Mode mode) {
-        return repairs.giveUp(
-                        new PartitionId(topic.id(), request.getPartition()),
-                        new GiveUpRequest(request.getOffset(), request.getEndOffset(), mode))
-                .thenApply(result -> {
-                    GiveUpRangeResponse.Builder response = GiveUpRangeResponse.newBuilder();
-                    result.doubtful().forEach(source -> response.addDoubtfulSources(source.toString()));
-                    response.addAllAbortedTransactionOffsets(result.abortedOffsets());
-                    topic.internalTopic().map(GiveUpRangeHandler::lostState).ifPresent(response::setLostState);
-                    return response.build();
-                });
+        return repairs.giveUp(idOf(topic, request), rangeOf(request, mode)).thenApply(result -> {
+            GiveUpRangeResponse.Builder response = GiveUpRangeResponse.newBuilder();
+            result.doubtful().forEach(source -> response.addDoubtfulSources(source.toString()));
+            response.addAllAbortedTransactionOffsets(result.abortedOffsets());
+            topic.internalTopic().map(GiveUpRangeHandler::lostState).ifPresent(response::setLostState);
+            return response.build();
+        });
     }
 
     private static String lostState(InternalTopic topic) {
@@ -164,5 +166,13 @@ public final class GiveUpRangeHandler {
 
     private static TopicPartition partitionOf(GiveUpRangeRequest request) {
         return new TopicPartition(request.getTopic(), request.getPartition());
+    }
+
+    private static PartitionId idOf(TopicImage topic, GiveUpRangeRequest request) {
+        return new PartitionId(topic.id(), request.getPartition());
+    }
+
+    private static GiveUpRequest rangeOf(GiveUpRangeRequest request, GiveUpRequest.Mode mode) {
+        return new GiveUpRequest(request.getOffset(), request.getEndOffset(), mode);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.log.DamagedRangeException;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.PartitionLog;
@@ -27,7 +28,16 @@ final class RemoteUploadBatchReader {
         LogReadSizeLimit limit = new LogReadSizeLimit(Math.min(CHUNK_BYTES, objectBytes), Integer.MAX_VALUE);
         while (draft.sizeBytes() < objectBytes && draft.nextOffset() < endOffset) {
             long from = Math.max(draft.nextOffset(), log.logStartOffset());
-            ReadCommittedResult read = log.readCommitted(from, limit, endOffset, SegmentReadCache.unshared());
+            ReadCommittedResult read;
+            try {
+                read = log.readCommitted(from, limit, endOffset, SegmentReadCache.unshared());
+            } catch (DamagedRangeException damaged) {
+                if (draft.sizeBytes() == 0) {
+                    throw damaged;
+                }
+                // The records before the range are uploaded. The next object meets the range again.
+                return;
+            }
             if (!(read.read() instanceof LogReadResult.Batches batches) || batches.sizeBytes() == 0) {
                 return;
             }

@@ -17,7 +17,7 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
         DRY_RUN,
         /** The range is given up if no copy has it, and no other record is affected. */
         SAFE,
-        /** The range is given up even if a source may still have it, or a transaction must be aborted. */
+        /** The range is given up even if a source other than a replica may still have it, or a transaction must be aborted. */
         FORCED
     }
 
@@ -61,25 +61,44 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
                     "transactions may reach from the damage at "
                             + plan.get().earlierRange().get() + " into this range; give up that range first"));
         }
-        List<Long> undecided = plan.get().undecided().stream()
-                .map(PartitionProducerStatus::openOffset)
-                .toList();
-        String transactions = "the range may have ended the transactions that begin at offset " + listed(undecided);
         if (plan.get().batches().isEmpty()) {
             return Optional.of(new Failure(
                     ErrorCode.INVALID_TRANSACTION_STATE,
-                    transactions
+                    mayHaveEnded(plan.get().undecided())
                             + ", and has too few offsets to abort them all; only deleting the records before offset "
                             + range.endOffset() + " removes it"));
         }
-        if (mode == Mode.SAFE && !doubtful.isEmpty()) {
-            return Optional.of(new Failure(ErrorCode.UNSAFE_CHANGE, listed(doubtful) + " may still have " + range));
-        }
-        if (mode == Mode.SAFE && !undecided.isEmpty()) {
+        List<RepairSource> replicas =
+                doubtful.stream().filter(RepairSource.Replica.class::isInstance).toList();
+        if (!replicas.isEmpty()) {
+            // A replica that keeps the records would differ from the others for good (R3).
             return Optional.of(new Failure(
-                    ErrorCode.UNSAFE_CHANGE, transactions + "; their outcome is unknown, so they would be aborted"));
+                    ErrorCode.INVALID_REQUEST,
+                    "the replica on " + listed(replicas) + " may still have " + range
+                            + "; start that broker, or reassign the partition to other brokers"));
+        }
+        return refusalOf(new Result(doubtful, plan.get().undecided()));
+    }
+
+    /** Returns why the request's mode does not accept these consequences, if it does not. */
+    public Optional<Failure> refusalOf(Result consequences) {
+        if (mode == Mode.SAFE && !consequences.doubtful().isEmpty()) {
+            return Optional.of(
+                    new Failure(ErrorCode.UNSAFE_CHANGE, listed(consequences.doubtful()) + " may still have " + range));
+        }
+        if (mode == Mode.SAFE && !consequences.aborted().isEmpty()) {
+            return Optional.of(new Failure(
+                    ErrorCode.UNSAFE_CHANGE,
+                    mayHaveEnded(consequences.aborted()) + "; their outcome is unknown, so they would be aborted"));
         }
         return Optional.empty();
+    }
+
+    private static String mayHaveEnded(List<PartitionProducerStatus> undecided) {
+        return "the range may have ended the transactions that begin at offset "
+                + listed(undecided.stream()
+                        .map(PartitionProducerStatus::openOffset)
+                        .toList());
     }
 
     private static String listed(List<?> items) {

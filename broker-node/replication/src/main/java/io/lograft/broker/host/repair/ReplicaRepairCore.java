@@ -25,6 +25,7 @@ import java.util.TreeMap;
  *             a copy exists, but has been unusable for the grace period         VERIFYING
  * VERIFYING   an in-sync peer's whole log is intact                             WAITING, after a refill
  *             no peer's is                                                      WAITING
+ *             the backoff ends                                                  SEARCHING, and then on from where it was
  * WAITING     an operator gives up a range that the last search did not find    GIVING_UP
  * GIVING_UP   the range is replaced, or that has failed                         WAITING
  * </pre>
@@ -66,6 +67,9 @@ public final class ReplicaRepairCore {
     private long backoffMs;
     private long retryAtMs = Long.MIN_VALUE;
 
+    private long inspectSegmentsFromMs = Long.MIN_VALUE;
+    private boolean isTransferDue;
+
     private boolean isGiveUpRequested;
     /** Whether the running search began after that request, so that its result may decide it. */
     private boolean searchesForGiveUp;
@@ -104,7 +108,7 @@ public final class ReplicaRepairCore {
         boolean isDamaged = !now.ranges().isEmpty() || !damage.gaps().isEmpty();
         return switch (phase) {
             case WAITING -> isGiveUpRequested || (isDamaged && (nowMs >= retryAtMs || !now.equals(conditions)));
-            case VERIFYING -> isGiveUpRequested || !now.equals(conditions);
+            case VERIFYING -> isGiveUpRequested || nowMs >= retryAtMs || !now.equals(conditions);
             case SEARCHING, GIVING_UP -> false;
         };
     }
@@ -125,6 +129,9 @@ public final class ReplicaRepairCore {
             // The peer that has left may be refilling. Two damaged replicas would copy each other in turn for ever,
             // while a third is whole.
             due.add(new RepairStep.TransferLeadership());
+        }
+        if (!now.sources().standIns().containsAll(peersToVerify)) {
+            peersToVerify.clear();
         }
         conditions = now;
         phase = Phase.SEARCHING;
@@ -163,9 +170,12 @@ public final class ReplicaRepairCore {
                             : search.doubtful()));
         } else if (isGraceOver && search.hasUnusableCopy()) {
             phase = Phase.VERIFYING;
+            if (peersToVerify.isEmpty()) {
+                peersToVerify.addAll(now.sources().standIns());
+                beginPeer();
+            }
+        } else {
             peersToVerify.clear();
-            peersToVerify.addAll(now.sources().standIns());
-            beginPeer();
         }
     }
 
@@ -186,6 +196,7 @@ public final class ReplicaRepairCore {
             return Optional.of(new RepairStep.VerifyPeer(peerOffset, peersToVerify.element()));
         }
         phase = Phase.WAITING;
+        peersToVerify.clear();
         return Optional.of(new RepairStep.Refill());
     }
 
@@ -200,6 +211,19 @@ public final class ReplicaRepairCore {
     public void inspect(long offset, int bytesMax) {
         if (inspections.size() < INSPECTIONS_MAX) {
             inspections.merge(offset, bytesMax, Math::max);
+        }
+    }
+
+    /**
+     * Has a whole segment verified, because one of its files is unreadable. Soon after a failed repair of such a file, the
+     * replica only passes its leadership on, so that its readers are served elsewhere.
+     */
+    public void inspectSegment(long baseOffset, long nowMs) {
+        if (nowMs >= inspectSegmentsFromMs) {
+            inspect(baseOffset, Integer.MAX_VALUE);
+        } else if (isTransferDue) {
+            isTransferDue = false;
+            due.add(new RepairStep.TransferLeadership());
         }
     }
 
@@ -233,6 +257,12 @@ public final class ReplicaRepairCore {
 
     public void unanswered(RepairSource source) {
         search.unanswered(source);
+    }
+
+    /** Reports that a segment which needs no other copy cannot be rebuilt now. */
+    public void inspectionFailed(long nowMs) {
+        inspectSegmentsFromMs = nowMs + GRACE_MS;
+        isTransferDue = true;
     }
 
     public void replaced() {
@@ -270,6 +300,11 @@ public final class ReplicaRepairCore {
     public void peerVerificationFailed() {
         peersToVerify.remove();
         beginPeer();
+    }
+
+    /** Returns true while the core must remember a failure, even if the log knows of no damage. */
+    public boolean isBackingOff(long nowMs) {
+        return nowMs < inspectSegmentsFromMs;
     }
 
     /** Returns true while a partly written segment takes disk space. */

@@ -4,7 +4,6 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
@@ -244,10 +243,6 @@ public final class ReplicaRuntime {
         logEffects.forgetStall();
         logEffects.recordSaver().configure(spec.configuration());
         log.reconfigure(spec.log());
-        if (spec.configuration().isLeader()
-                && !remote.awaits(spec.configuration().leaderEpoch())) {
-            log.inherit(SourceLogState.UNKNOWN);
-        }
         retention.reconfigure(
                 spec.log().cleanup(), spec.remote(), spec.configuration().leaderEpoch());
         if (!spec.produce().equals(produceCheck.rules())) {
@@ -552,6 +547,11 @@ public final class ReplicaRuntime {
         if (ReplicaDependencies.StorageFailures.isOfOneReplica(damage)) {
             context.report(damage);
         }
+    }
+
+    /** Reports that a repair has set a segment aside, which must be deleted once no replica needs it. Any thread. */
+    public void reportSetAside() {
+        context.dependencies().failures().logSetAside();
     }
 
     /** Asks the controller for another leader, if this replica leads. Any thread. */

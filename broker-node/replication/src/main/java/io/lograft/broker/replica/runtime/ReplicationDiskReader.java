@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
@@ -32,8 +33,8 @@ final class ReplicationDiskReader {
     /** The followers that wait for a retry, each with its last push. */
     private final Map<BrokerId, ReplicaEffect.AppendTo> failedPushes = new HashMap<>();
 
-    /** A push, with how far compaction had removed tombstones and markers when the replica decided on it. */
-    private record Push(ReplicaEffect.AppendTo append, long tombstonesGoneBelow, long markersGoneBelow) {}
+    /** A push, with how far the log was compacted when the replica decided on it. */
+    private record Push(ReplicaEffect.AppendTo append, CompactionCheckpoint compaction, long markersGoneBelow) {}
 
     ReplicationDiskReader(ReplicaContext partition, IntPredicate leadsIn) {
         this.partition = partition;
@@ -78,7 +79,7 @@ final class ReplicationDiskReader {
     }
 
     private Push asOfNow(ReplicaEffect.AppendTo append) {
-        return new Push(append, log.compactionCheckpoint().tombstonesGoneBelow(), log.markersGoneBelow());
+        return new Push(append, log.compactionCheckpoint(), log.markersGoneBelow());
     }
 
     private void end(Push push, Runnable outcome) {

@@ -106,7 +106,7 @@ public final class ReplicationStreamToFollower implements FlushableMessageStream
     /** Adds the acceptance of a Follow. */
     public synchronized void add(Following following) {
         collected.addFollowings(following);
-        added(following.getProducers().size());
+        added(following.getSerializedSize());
     }
 
     /** Adds the refusal of a Follow. */

@@ -76,6 +76,28 @@ final class ReplicaRepairCoreTest {
     }
 
     @Test
+    void theSourcesAreStillAskedWhileAPeerIsVerified() {
+        verifyHalf();
+        core.peerVerified(150, 200);
+        nowMs += ReplicaRepairCore.GRACE_MS;
+        failToRebuild();
+        assertThat(next()).contains(new RepairStep.VerifyPeer(150, PEER));
+    }
+
+    @Test
+    void aSegmentThatCannotBeRebuiltIsNotReadAgainForEachReader() {
+        damage = KnownDamage.NONE;
+        core.inspectionFailed(nowMs);
+        core.inspectSegment(0, nowMs);
+        core.inspectSegment(0, nowMs);
+        assertThat(next()).contains(new RepairStep.TransferLeadership());
+        assertThat(next()).isEmpty();
+
+        core.inspectSegment(0, nowMs + ReplicaRepairCore.GRACE_MS);
+        assertThat(next()).contains(new RepairStep.Inspect(0, Integer.MAX_VALUE));
+    }
+
+    @Test
     void aPeerThatIsDamagedElsewhereAllowsNoRefill() {
         verifyHalf();
         core.peerVerificationFailed();

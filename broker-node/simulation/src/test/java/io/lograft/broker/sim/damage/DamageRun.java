@@ -289,7 +289,9 @@ final class DamageRun {
                                 workload.hasTransactions() ? GiveUpRequest.Mode.FORCED : GiveUpRequest.Mode.SAFE));
         await(Invariant.LOSS_STOPS_NOTHING, () -> unless(result.isDone(), "the operator gets no answer"));
         if (result.isCompletedExceptionally() && result.exceptionNow() instanceof RequestFailedException refused) {
-            if (refused.code() == ErrorCode.NOT_LEADER && attemptsLeft > 0) {
+            // A replica that is still starting cannot say that it lacks the range.
+            boolean mayPass = refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.INVALID_REQUEST;
+            if (mayPass && attemptsLeft > 0) {
                 pass(1_000);
                 return giveUp(range, attemptsLeft - 1);
             }
