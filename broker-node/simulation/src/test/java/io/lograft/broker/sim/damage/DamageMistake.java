@@ -27,8 +27,8 @@ enum DamageMistake {
     PRODUCER_REPLAY_SKIPPED(Invariant.R7),
     /** A damaged replica is deleted and copied again, although its source is damaged too. */
     REPLICA_GIVEN_UP_TOO_EARLY(Invariant.LAST_COPY_KEPT),
-    /** A follower leaves its damage as it is, as long as no client reads it. */
-    FOLLOWERS_NOT_REPAIRED(Invariant.DAMAGE_HEALS),
+    /** A rebuilt segment never replaces the damaged one. */
+    SEGMENTS_NOT_REPLACED(Invariant.DAMAGE_HEALS),
     /** Giving up a range also deletes the records before it. */
     TOO_MUCH_GIVEN_UP(Invariant.DAMAGE_NOT_SKIPPED),
     /** A start takes the end of the segments for the end of the log, whatever the other files say. */
@@ -59,8 +59,7 @@ enum DamageMistake {
                     RepairMistakes.forgetGaps(log);
                     return log;
                 });
-            case FOLLOWERS_NOT_REPAIRED ->
-                replica.storage().holdFiles(!replica.view().isLeader());
+            case SEGMENTS_NOT_REPLACED -> replica.storage().holdFiles(true);
             case REPLICA_GIVEN_UP_TOO_EARLY -> {
                 if (!replica.view().isLeader()
                         && !replica.log().damage().ranges().isEmpty()) {
