@@ -43,6 +43,8 @@ final class LogTruncation {
         // The truncation point must not lie within a batch, or a recovery would take the shorter log for one that lost
         // records.
         long end = contents.segments().get(kept).view().endBelow(offset);
+        // The replay below dates producers by this file.
+        contents.appendTimes().save();
         flushTracker.leaveJournal();
         compactions.beginTruncation(end);
         start.beginTruncation(end);
@@ -60,6 +62,7 @@ final class LogTruncation {
         replay.advanceTo(end);
         ProducerStates producers = replay.producers();
         producers.takeEndedTransactions(contents.producers(), end);
+        producers.expireUnknownTo(contents.producers());
         contents.replaceHistory(contents.epochs().truncatedTo(end), producers);
         contents.damageChanged(contents.damage().known().withGaps(replay.gaps()));
         isUnfinished = false;

@@ -29,6 +29,8 @@ final class ProducerStateRepair {
     ProducerStateRepair(PartitionLogState contents, ProducerStateGap gap, long nowMs) throws IOException {
         this.contents = contents;
         this.truncations = contents.truncations();
+        // The replay dates producers by this file.
+        contents.appendTimes().save();
         this.replay = ProducerStateRebuilder.before(
                 contents.files(),
                 contents.segments(),

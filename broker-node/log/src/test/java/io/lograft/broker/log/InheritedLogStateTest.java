@@ -134,6 +134,20 @@ final class InheritedLogStateTest {
     }
 
     @Test
+    void aTruncationNeitherBringsProducersBackNorMakesThemYounger() throws IOException {
+        write(Batches.ofProducer(1, 0, 0, "expired"), 1_000);
+        write(Batches.ofProducer(2, 0, 0, "recent"), NOW_MS - DAY_MS);
+        write(Batches.ofProducer(3, 0, 0, "truncated"), NOW_MS);
+        leader.log.expireProducers(NOW_MS);
+
+        leader.log.truncateTo(2, NOW_MS);
+
+        assertThat(producers(leader)).containsExactly(2L);
+        leader.log.expireProducers(NOW_MS + 1);
+        assertThat(producers(leader)).isEmpty();
+    }
+
+    @Test
     void aClockThatIsBehindForSomeHoursMakesNoRecordOlder() throws IOException {
         write(Batches.of(-1, "before"), NOW_MS);
         write(Batches.of(-1, "by the wrong clock"), 1_000);

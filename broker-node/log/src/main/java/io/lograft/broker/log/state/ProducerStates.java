@@ -380,6 +380,11 @@ public final class ProducerStates {
         }
     }
 
+    /** Forgets the producers that later states of the same log have expired. Open transactions stay. */
+    public void expireUnknownTo(ProducerStates later) {
+        producers.keySet().stream().filter(id -> !later.knows(id)).toList().forEach(this::expireNow);
+    }
+
     /** Returns the time of the last append, by id, of each producer that may have a batch or marker from an offset on. */
     public Map<Long, Long> appendTimesFrom(long offset) {
         return producers.values().stream()

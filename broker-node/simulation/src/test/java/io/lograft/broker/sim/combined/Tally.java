@@ -44,7 +44,7 @@ record Tally(Map<Tally.Event, Long> counts) {
         TAIL_LOST,
         SOURCE_FROZEN,
         SOURCE_THAWED,
-        CHANGE_OVER_INTERRUPTED,
+        CHANGE_OVER_INTERRUPTED(30),
         MIRROR_PROMOTED,
         MIRROR_FAILED_OVER,
         MIRRORED_OFFSET_HELD_BACK(50),

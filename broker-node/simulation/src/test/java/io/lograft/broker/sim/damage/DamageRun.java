@@ -301,6 +301,9 @@ final class DamageRun {
                 return false;
             }
         }
+        if (result.isCompletedExceptionally()) {
+            throw Invariant.LOSS_STOPS_NOTHING.broken("the range is not given up: " + result.exceptionNow());
+        }
         result.join()
                 .aborted()
                 .forEach(open -> cluster.committed()
@@ -315,11 +318,11 @@ final class DamageRun {
         pass(1_000);
         writers.pause();
         await(Invariant.DAMAGE_HEALS, () -> unless(writers.isIdle(), "a producer waits"));
-        // Above its checkpoints, a log that has lost records looks like one with a half-written end.
+        // A log that has lost records above its checkpoints looks like one with a half-written end.
         await(Invariant.DAMAGE_HEALS, () -> cluster.replicaDisks().stream()
-                .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) == 0)
+                .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) < cluster.committed().end())
                 .findFirst()
-                .map(disk -> disk + " has no checkpoint"));
+                .map(disk -> disk + " has no checkpoint at its end"));
         cluster.replicaDisks().forEach(disk -> disk.machine().crash());
         for (ObservedDisk disk : cluster.replicaDisks()) {
             long checkpointed = disk.checkpointedEnd(DamagedCluster.EVENTS_NAME);
