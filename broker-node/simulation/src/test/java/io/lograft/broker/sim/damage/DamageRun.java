@@ -204,7 +204,13 @@ final class DamageRun {
                 .toList();
         writers.forget(from, cluster.committed().end());
         pass(3_000);
-        BitSet lost = destroy(cluster.anyOf(candidates).header().baseOffset());
+        List<SimBatch> alike = candidates.stream()
+                .filter(batch -> hasSameBoundsEverywhere(batch.header().baseOffset()))
+                .toList();
+        if (alike.isEmpty()) {
+            return;
+        }
+        BitSet lost = destroy(cluster.anyOf(alike).header().baseOffset());
         DamagedRange range = new DamagedRange(lost.nextSetBit(0), lost.length());
         SimMachine replaced = cluster.anyOf(cluster.replicaDisks()).machine();
         await(Invariant.DAMAGE_HEALS, () -> audit.flaw(lost));
@@ -248,6 +254,18 @@ final class DamageRun {
                         () -> cluster.machines()
                                 .alterTopic(Map.of(RemoteStorageSettingTable.REMOTE_COPY_DISABLED.topicKey(), value)));
         pass(500);
+    }
+
+    /** Returns false if compaction has merged the batch in some replicas, whose copies then may not be combined. */
+    private boolean hasSameBoundsEverywhere(long offset) {
+        return cluster.replicaDisks().stream()
+                        .flatMap(disk -> disk.segments(DamagedCluster.EVENTS_NAME).stream()
+                                .flatMap(path -> disk.intactBatches(path).stream()))
+                        .filter(batch -> batch.baseOffset() <= offset && offset < batch.nextOffset())
+                        .map(batch -> List.of(batch.baseOffset(), batch.nextOffset()))
+                        .distinct()
+                        .count()
+                == 1;
     }
 
     /** Damages the batch with this offset on every replica, and returns the offsets that have no copy afterwards. */
@@ -319,10 +337,13 @@ final class DamageRun {
         writers.pause();
         await(Invariant.DAMAGE_HEALS, () -> unless(writers.isIdle(), "a producer waits"));
         // A log that has lost records above its checkpoints looks like one with a half-written end.
-        await(Invariant.DAMAGE_HEALS, () -> cluster.replicaDisks().stream()
-                .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) < cluster.committed().end())
-                .findFirst()
-                .map(disk -> disk + " has no checkpoint at its end"));
+        await(
+                Invariant.DAMAGE_HEALS,
+                () -> cluster.replicaDisks().stream()
+                        .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME)
+                                < cluster.committed().end())
+                        .findFirst()
+                        .map(disk -> disk + " has no checkpoint at its end"));
         cluster.replicaDisks().forEach(disk -> disk.machine().crash());
         for (ObservedDisk disk : cluster.replicaDisks()) {
             long checkpointed = disk.checkpointedEnd(DamagedCluster.EVENTS_NAME);
