@@ -48,6 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class GiveUpRangeTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS =
+            new org.apache.kafka.common.TopicPartition("orders", 0);
     private static final String GIVE_UP = "partition give-up-range orders 0 --offsets 1-1";
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -65,6 +67,11 @@ class GiveUpRangeTest {
         operator.runs("topic create orders --partitions 1 --replicas 2");
         operator.runs("queue create packing --topic orders");
         operator.pipes("first", "produce orders");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
+                QueueConsumer worker = cluster.queue("packing")) {
+            // After the restart, the queue must read this record again while its scan stands at the damage.
+            assertThat(worker.receive(Operator.WAIT)).hasSize(1);
+        }
         Instant beforeDamage = Instant.now();
         List.of("unlucky", "third").forEach(record -> operator.pipes(record, "produce orders"));
         int newcomer = brokers.ids().stream()
@@ -88,11 +95,13 @@ class GiveUpRangeTest {
             List<Reader> readers = List.of(ofSdk, ofKafka, ofQueue);
 
             ofSdk.readUntil(() -> ofSdk.error != null);
-            ofKafka.readUntil(() -> ofKafka.error != null);
+            ofKafka.readUntil(() -> !ofKafka.values.isEmpty());
             ofQueue.readUntil(() -> !ofQueue.values.isEmpty()
                     && worker.currentWarnings().toString().contains(GIVE_UP));
             assertNamesRange(ofSdk.error);
-            assertThat(ofKafka.error).hasMessageContaining("corrupt message when fetching offset 1");
+            assertThat(kafka.poll(Duration.ofSeconds(2))).isEmpty();
+            assertThatThrownBy(() -> kafka.offsetsForTimes(Map.of(KAFKA_ORDERS, beforeDamage.toEpochMilli())))
+                    .isInstanceOf(KafkaException.class);
             assertThat(readers).allSatisfy(reader -> assertThat(reader.values).containsExactly("first"));
             assertThatThrownBy(() -> sdk.offsetsForTimes(Map.of(ORDERS, beforeDamage.toEpochMilli())))
                     .satisfies(GiveUpRangeTest::assertNamesRange);
@@ -281,9 +290,8 @@ class GiveUpRangeTest {
                 Map.of("bootstrap.servers", brokers.kafkaBootstrap(), "auto.offset.reset", "latest"),
                 new StringDeserializer(),
                 new StringDeserializer());
-        var partition = new org.apache.kafka.common.TopicPartition("orders", 0);
-        consumer.assign(List.of(partition));
-        consumer.seek(partition, 0);
+        consumer.assign(List.of(KAFKA_ORDERS));
+        consumer.seek(KAFKA_ORDERS, 0);
         return consumer;
     }
 

@@ -62,6 +62,7 @@ final class CachingQueueLog implements QueuePartitionLogView {
     private long preparingSinceMs;
     private Optional<Failure> failure = Optional.empty();
     private long failedAtMs;
+    private long lastReadOffset = -1;
 
     CachingQueueLog(QueueContext context, ReplicaRuntime partition, int leaderEpoch, EventLoop loop, Runnable wake) {
         this.context = context;
@@ -121,10 +122,13 @@ final class CachingQueueLog implements QueuePartitionLogView {
     }
 
     private void read(long offset) {
-        boolean isBackingOff = failure.isPresent() && loop.clock().nowMs() < failedAtMs + RETRY_BACKOFF_MS;
+        // A damaged range must not keep the records before it from being delivered again.
+        boolean mayFailAgain = damage().isPresent() ? offset == lastReadOffset : failure.isPresent();
+        boolean isBackingOff = mayFailAgain && loop.clock().nowMs() < failedAtMs + RETRY_BACKOFF_MS;
         if (isBackingOff || (preparing != null && preparingOffset == offset)) {
             return;
         }
+        lastReadOffset = offset;
         int bytes = isSequential(offset) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         FetchStartPosition start =
                 new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation);

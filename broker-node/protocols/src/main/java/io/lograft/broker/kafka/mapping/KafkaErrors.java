@@ -131,8 +131,6 @@ public final class KafkaErrors {
                     Set.of(SHARE_FETCH, SHARE_ACKNOWLEDGE),
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
                     Set.of(ErrorCode.UNKNOWN_GROUP, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)),
-            // Consumers throw CORRUPT_MESSAGE from a fetch, but admin clients would retry it in silence.
-            rule(LIST_OFFSETS, Errors.UNKNOWN_SERVER_ERROR, ErrorCode.RECORDS_DAMAGED),
             // Clients that are older than OFFSET_NOT_AVAILABLE know this code too.
             new Rule(
                     OFFSET_LOOKUPS,
@@ -332,7 +330,10 @@ public final class KafkaErrors {
             case UNKNOWN_MIRROR, MIRROR_ALREADY_EXISTS, MIRROR_SOURCE_FAILED, RESTORE_FAILED -> Errors.INVALID_REQUEST;
             case UNKNOWN_SCHEMA, INVALID_SCHEMA, INCOMPATIBLE_SCHEMA -> Errors.INVALID_REQUEST;
             case RECORD_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
-            case CORRUPT_BATCH, RECORDS_DAMAGED -> Errors.CORRUPT_MESSAGE;
+            case CORRUPT_BATCH -> Errors.CORRUPT_MESSAGE;
+            // Consumers log this code with the offset, and keep reading their other partitions. They would retry a
+            // storage error in silence, and CORRUPT_MESSAGE would end most applications.
+            case RECORDS_DAMAGED -> Errors.UNKNOWN_SERVER_ERROR;
             case UNSUPPORTED_COMPRESSION -> Errors.UNSUPPORTED_COMPRESSION_TYPE;
             case UNSUPPORTED_FORMAT -> Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
             case UNKNOWN_PRODUCER -> Errors.UNKNOWN_PRODUCER_ID;

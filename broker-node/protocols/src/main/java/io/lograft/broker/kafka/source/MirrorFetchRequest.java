@@ -130,6 +130,6 @@ final class MirrorFetchRequest extends AbstractRequest.Builder<FetchRequest> {
 
     private static String refusal(Errors error) {
         return "the source answers a fetch with " + error
-                + (error == Errors.CORRUPT_MESSAGE ? ", because the next records are damaged there" : "");
+                + (error == Errors.UNKNOWN_SERVER_ERROR ? "; its next records may be damaged" : "");
     }
 }
