@@ -105,7 +105,7 @@ public final class NamedProducer implements AutoCloseable {
     }
 
     /**
-     * Returns the total partition count of the topics that this producer has sent to. Each takes about 500 bytes of
+     * Returns the total partition count of the topics that this producer has sent to, and still keeps. Each takes about 500 bytes of
      * heap.
      */
     public int partitionCount() {

@@ -22,6 +22,7 @@ import java.util.function.BiConsumer;
  */
 final class ClientProducerIdProvider {
     private static final long ATTEMPTS_MS = 30_000;
+    private static final int DELETED_PARTITIONS_MAX = 1_000;
 
     private final ClientLoop loop;
     private final ClientRpcSender calls;
@@ -32,6 +33,9 @@ final class ClientProducerIdProvider {
     private final Set<PartitionId> holders = new HashSet<>();
 
     private ProducerIdentity newest;
+    /** At most this many of the holders are deleted. */
+    private int deletedCount;
+
     private boolean isRequested;
     private boolean isClosed;
     private Failure lastFailure;
@@ -56,6 +60,18 @@ final class ClientProducerIdProvider {
         }
         waiting.add(lane);
         allocate();
+    }
+
+    /**
+     * Counts a deleted partition. It stays a holder, because a restore may bring it back. Once there are many, the newest
+     * identity is no longer granted, so that its holders can be forgotten.
+     */
+    void partitionDeleted() {
+        if (++deletedCount >= DELETED_PARTITIONS_MAX) {
+            newest = null;
+            holders.clear();
+            deletedCount = 0;
+        }
     }
 
     /** Why there is no identity yet; null if nothing went wrong. */

@@ -452,13 +452,28 @@ public final class ProducerRuntime {
                 deletedInTransaction.add(lane.topicId());
             }
             lane.close(gone);
-            writers.remove(lane);
+            if (writers.remove(lane)) {
+                loop.execute(() -> forgetIfDeleted(lane.partition().topic()));
+                identities.partitionDeleted();
+            }
             lingering.remove(lane);
             return new PartitionSenderEvent.TopicGone(gone);
         }
         ClientMetadataSnapshot.Partition now =
                 topic.partitions().get(lane.partition().partition());
         return new PartitionSenderEvent.LeaderIs(now.leader(), now.leaderEpoch());
+    }
+
+    /** Drops a deleted topic's writers, unless they must tell a named producer's next record that earlier ones failed. */
+    private void forgetIfDeleted(String name) {
+        ProducerTopicWriters present = topics.get(name);
+        if (present == null || !present.isGone()) {
+            return;
+        }
+        boolean blocksLaterRecords = settings.sender().isNamed() && endOf(present) != null;
+        if (!blocksLaterRecords && topics.remove(name, present)) {
+            writerCount.addAndGet(-present.partitionCount());
+        }
     }
 
     /** Carries out an effect; true if it ended a batch. */

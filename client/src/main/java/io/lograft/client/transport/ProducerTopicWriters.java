@@ -37,6 +37,10 @@ public final class ProducerTopicWriters {
         return id.equals(topic) && !isGone;
     }
 
+    boolean isGone() {
+        return isGone;
+    }
+
     /** Marks the topic as deleted, if this writer is one of its own. */
     ProducerTopicWriters afterDeletionAt(ProducerPartitionWriter lane) {
         int partition = lane.partition().partition();
