@@ -55,6 +55,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have damaged ranges that are not repaired; lograft cluster health lists them"
+      - alert: LograftCompactionBehind
+        expr: lograft_compaction_backlog_seconds > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a partition on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its compaction to finish"
       - alert: LograftVoterStalled
         expr: max by (job) (lograft_stalled_voters) > 0 or max by (job) (lograft_silent_voters) > 0
         for: 5m

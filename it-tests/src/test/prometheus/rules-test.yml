@@ -12,6 +12,7 @@ tests:
       - {series: 'lograft_under_replicated_partitions{job="lograft"}', values: 0 2+0x10 0}
       - {series: 'lograft_unclean_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_scrub_damaged_replicas{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_compaction_backlog_seconds{job="lograft"}', values: 3600 3601+60x10 0}
       - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_broker_is_sick{job="lograft",broker_id="3"}', values: 0 1+0x10 0}
       - {series: 'lograft_missing_voters{job="lograft"}', values: 0 1+0x10 0}
@@ -59,6 +60,7 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="LograftDiskAlmostFull"}', value: 1}
+          - {labels: '{alertname="LograftCompactionBehind"}', value: 1}
           - {labels: '{alertname="LograftVoterStalled"}', value: 1}
           - {labels: '{alertname="LograftQueueBehind"}', value: 1}
           - {labels: '{alertname="LograftClockWrong"}', value: 1}

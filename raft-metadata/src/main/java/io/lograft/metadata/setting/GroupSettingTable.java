@@ -24,7 +24,8 @@ public final class GroupSettingTable {
     public static final Setting<Integer> OFFSETS_SEGMENT_BYTES = ROWS.broker(
                     "offsets.topic.segment.bytes", intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
             .byDefault(100 << 20)
-            .described("The size of the segments of __consumer_offsets.");
+            .described(
+                    "The greatest size of the segments of __consumer_offsets. They are closed earlier while the log is small.");
 
     public static final Setting<Integer> OFFSETS_RETENTION_MINUTES = ROWS.broker(
                     "offsets.retention.minutes", intsFrom(1).orNoLimit())

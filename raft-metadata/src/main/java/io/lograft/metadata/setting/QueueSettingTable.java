@@ -128,7 +128,8 @@ public final class QueueSettingTable {
     public static final Setting<Integer> SHARE_STATE_SEGMENT_BYTES = ROWS.broker(
                     "share.coordinator.state.topic.segment.bytes", intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
             .byDefault(100 << 20)
-            .described("The size of the segments of __share_group_state.");
+            .described(
+                    "The greatest size of the segments of __share_group_state. They are closed earlier while the log is small.");
 
     private QueueSettingTable() {}
 

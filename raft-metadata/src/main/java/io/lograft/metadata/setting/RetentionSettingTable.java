@@ -106,7 +106,7 @@ public final class RetentionSettingTable {
     public static final Setting<Duration> CLEANER_BACKOFF = ROWS.broker(
                     "log.cleaner.backoff.ms", millis(0, Long.MAX_VALUE).adjustedTo(10, DAY_MS))
             .byDefault(15_000)
-            .described("How long compaction waits before it looks again, if no partition needs it.");
+            .described("How often compaction looks for partitions that need it.");
 
     private RetentionSettingTable() {}
 }

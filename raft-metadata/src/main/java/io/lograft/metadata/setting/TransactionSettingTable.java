@@ -37,7 +37,8 @@ public final class TransactionSettingTable {
     public static final Setting<Integer> TRANSACTION_STATE_SEGMENT_BYTES = ROWS.broker(
                     "transaction.state.log.segment.bytes", intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
             .byDefault(100 << 20)
-            .described("The size of the segments of __transaction_state.");
+            .described(
+                    "The greatest size of the segments of __transaction_state. They are closed earlier while the log is small.");
 
     private TransactionSettingTable() {}
 }

@@ -63,6 +63,11 @@ record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession se
                 () -> registry.all().stream()
                         .mapToLong(partition -> partition.log().sizeBytes())
                         .sum());
+        metrics.register(
+                Metric.LOG_SEGMENTS,
+                () -> registry.all().stream()
+                        .mapToLong(partition -> partition.log().segmentCount())
+                        .sum());
         metrics.register(Metric.IS_CLOCK_SOUND, () -> clocks.isTrusted() ? 1 : 0);
     }
 

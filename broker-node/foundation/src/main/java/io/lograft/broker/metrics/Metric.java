@@ -465,6 +465,7 @@ public enum Metric {
             "lograft_full_log_directories",
             "Log directories that refuse records until there is room."),
     LOG_BYTES(Section.DISKS, Type.GAUGE, "lograft_log_size_bytes", "Bytes in all logs of this broker."),
+    LOG_SEGMENTS(Section.DISKS, Type.GAUGE, "lograft_log_segments", "Segments in all logs of this broker."),
     DELETED_SEGMENTS(
             Section.DISKS,
             Type.COUNTER,
@@ -500,6 +501,16 @@ public enum Metric {
             Type.GAUGE,
             "lograft_compaction_lag_seconds",
             "The age of the oldest record that waits for compaction."),
+    COMPACTION_BACKLOG_BYTES(
+            Section.COMPACTION,
+            Type.GAUGE,
+            "lograft_compaction_backlog_bytes",
+            "The bytes that wait for compaction in the partitions that are due."),
+    COMPACTION_BACKLOG_AGE(
+            Section.COMPACTION,
+            Type.GAUGE,
+            "lograft_compaction_backlog_seconds",
+            "The longest time for which a partition has been due, without its compaction being finished."),
     COMPACTION_SET_ASIDE(
             Section.COMPACTION,
             Type.GAUGE,

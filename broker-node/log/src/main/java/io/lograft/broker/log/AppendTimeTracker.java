@@ -36,6 +36,11 @@ final class AppendTimeTracker {
     /** Whether a segment may have records that are older than its first local append. */
     private boolean hasCopiedSegments = true;
 
+    /** No segment below {@link #cappedBelow} has a later last append than this. */
+    private long cappedAtMs = Long.MAX_VALUE;
+
+    private long cappedBelow;
+
     /** The log that is being copied. It is forgotten once this log has reached its end. */
     private SourceLogState source = SourceLogState.UNKNOWN;
 
@@ -75,8 +80,8 @@ final class AppendTimeTracker {
         return atSource == null ? times.timeOf(batch, nowMs) : Math.min(atSource, nowMs);
     }
 
-    /** Gives a time to the records that have none. */
-    void update(List<Segment> segments, EpochHistory epochs, LogConfig config, long nowMs) {
+    /** Gives a time to the records that have none. Returns true if the first appends of segments may have changed. */
+    boolean update(List<Segment> segments, EpochHistory epochs, LogConfig config, long nowMs) {
         long end = segments.getLast().nextOffset();
         if (end >= source.endOffset()) {
             source = SourceLogState.UNKNOWN;
@@ -84,9 +89,9 @@ final class AppendTimeTracker {
         boolean isBehind = times.isAfter(nowMs);
         behindSinceMs = isBehind ? Math.min(behindSinceMs, nowMs) : Long.MAX_VALUE;
         if (isBehind && nowMs - behindSinceMs < CLOCK_DOUBT_MS) {
-            return;
+            return false;
         }
-        segments.forEach(segment -> segment.notAppendedAfter(nowMs));
+        capLastAppends(segments, nowMs);
         if (epochs.lastEpoch() >= 0 && (isBehind || !times.covers(epochs.lastEpoch(), end - 1))) {
             List<AppendTimes.Mark> marks = times.marks().isEmpty() ? ofClosed(segments, epochs, nowMs) : List.of();
             times = times.with(marks)
@@ -100,7 +105,22 @@ final class AppendTimeTracker {
             for (Segment segment : segments) {
                 segment.notBegunAfter(times.timeOf(epochs.epochAt(segment.baseOffset()), segment.baseOffset(), nowMs));
             }
+            return true;
         }
+        return false;
+    }
+
+    /** Corrects the times of a wrong clock. Older segments are visited only if the clock has gone back. */
+    private void capLastAppends(List<Segment> segments, long nowMs) {
+        long from = nowMs < cappedAtMs ? 0 : cappedBelow;
+        for (Segment segment : segments.reversed()) {
+            segment.notAppendedAfter(nowMs);
+            if (segment.baseOffset() <= from) {
+                break;
+            }
+        }
+        cappedAtMs = nowMs;
+        cappedBelow = segments.getLast().baseOffset();
     }
 
     /** Estimates the times of a log without the file. A file's time or a timestamp may be wrong, so the later counts. */

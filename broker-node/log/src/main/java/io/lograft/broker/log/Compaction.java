@@ -22,11 +22,14 @@ import java.util.List;
 
 /**
  * One compaction pass over one log. It maps each key in the dirty part to its newest offset, as far as memory allows,
- * and rewrites the closed segments without superseded records. {@link PartitionLog#beginCompaction} creates it on the
+ * and rewrites the closed segments that have superseded records, or are merged. {@link PartitionLog#beginCompaction} creates it on the
  * partition's loop, and {@link #run} is called once on a thread that may block. The new segments are swapped in on the
  * loop ({@link PartitionLog#replace}), one group at a time, oldest first.
  *
- * <p>Memory: the offset map, a write buffer, a read buffer, one batch with its records, and the aborted transactions.
+ * <p>A segment is left as it is only if it has no aborted records. So there are none before a new segment, which has no
+ * index of aborts.
+ *
+ * <p>Memory: the offset map, a write buffer, two read buffers, one batch with its records, and the aborted transactions.
  */
 public final class Compaction {
     /**
@@ -291,35 +294,29 @@ public final class Compaction {
         return -1;
     }
 
-    /** Rewrites a group of segments as one. Returns false if the compaction must be aborted. */
+    /** Rewrites a group of segments as one, if that changes anything. Returns false if the compaction must be aborted. */
     private boolean rewrite(List<Source> sources, BatchCleaner cleaner) throws IOException {
-        Segment written = Segment.createAside(
-                input.files(), sources.getFirst().view().baseOffset(), PartitionFiles.CLEANED_SUFFIX);
+        Writer writer = new Writer(sources, cleaner);
         boolean isKept = false;
-        long changesBefore = cleaner.changes();
         try {
-            Writer writer = new Writer(written);
             for (Source source : sources) {
                 copy(source.view(), cleaner, writer);
             }
             cleaner.endGap(writer);
+            if (isAborted || writer.segment == null) {
+                return !isAborted;
+            }
             writer.finish();
             if (isAborted) {
                 return false;
             }
-            boolean isSame = sources.size() == 1
-                    && cleaner.changes() == changesBefore
-                    && written.sizeBytes() == sources.getFirst().view().sizeBytes();
-            if (isSame) {
-                return true;
-            }
             List<Segment> old = sources.stream().map(Source::segment).toList();
-            written.close();
-            isKept = host.replace(new Replacement(input, old, written, cleaner));
+            writer.segment.close();
+            isKept = host.replace(new Replacement(input, old, writer.segment, cleaner));
             return isKept;
         } finally {
-            if (!isKept) {
-                written.delete();
+            if (!isKept && writer.segment != null) {
+                writer.segment.delete();
             }
         }
     }
@@ -346,18 +343,54 @@ public final class Compaction {
         isAborted |= !host.throttle(bytes);
     }
 
-    /** Collects batches and appends them to the new segment. */
+    /** Collects batches and appends them to the new segment. Unless segments are merged, it begins with the first change. */
     private final class Writer implements BatchCleaner.Sink<IOException> {
-        private final Segment segment;
+        private final SegmentView first;
+        private final boolean merges;
+        private final BatchCleaner cleaner;
+        private final long changesBefore;
         private final List<BatchHeader> headers = new ArrayList<>();
-        private ByteBuffer buffer = ByteBuffer.allocate(context.bufferBytes());
+        /** Null, like the buffer, as long as nothing has to be written. */
+        private Segment segment;
 
-        Writer(Segment segment) {
-            this.segment = segment;
+        private ByteBuffer buffer;
+
+        Writer(List<Source> sources, BatchCleaner cleaner) {
+            this.first = sources.getFirst().view();
+            this.merges = sources.size() > 1;
+            this.cleaner = cleaner;
+            this.changesBefore = cleaner.changes();
         }
 
         @Override
         public void batch(BatchHeader header, ByteBuffer bytes) throws IOException {
+            if (segment == null && (merges || cleaner.changes() != changesBefore)) {
+                segment = Segment.createAside(input.files(), first.baseOffset(), PartitionFiles.CLEANED_SUFFIX);
+                buffer = ByteBuffer.allocate(context.bufferBytes());
+                copyUnchangedBelow(header.baseOffset());
+            }
+            if (segment != null && !isAborted) {
+                add(header, bytes);
+            }
+        }
+
+        /** Reads the batches before the first change once more, and takes them as they are. */
+        private void copyUnchangedBelow(long offset) throws IOException {
+            SegmentBatchScanner scanner =
+                    new SegmentBatchScanner(first.log(), 0, first.sizeBytes(), first.baseOffset());
+            while (!isAborted && scanner.nextOffset() < offset) {
+                if (!scanner.nextVerified()) {
+                    throw scanner.corruption();
+                }
+                // No checksum covers the epoch, and this is another read.
+                LogReader.requireEpoch(
+                        input.epochs(), scanner.header(), first.log().path(), scanner.position());
+                add(scanner.header(), scanner.bytes());
+                read(scanner.header().sizeBytes());
+            }
+        }
+
+        private void add(BatchHeader header, ByteBuffer bytes) throws IOException {
             if (buffer.remaining() < bytes.remaining()) {
                 write();
             }

@@ -20,11 +20,12 @@ final class IndexFile {
 
     private static final int PENDING_ENTRIES_FIRST = 32;
     private static final int PENDING_ENTRIES_MAX = 512;
+    private static final byte[] NO_ENTRIES = new byte[0];
 
     private final LogFile file;
     private final int entryBytes;
     private int writtenCount;
-    private byte[] pending = new byte[0];
+    private byte[] pending = NO_ENTRIES;
     private int pendingCount;
     /** A write failed: the file may have bytes beyond its entries, which the next write covers. */
     private boolean hasRemains;
@@ -94,7 +95,7 @@ final class IndexFile {
         hasRemains = false;
         writtenCount += pendingCount;
         // Readers of older views keep using the old array.
-        pending = new byte[0];
+        pending = NO_ENTRIES;
         pendingCount = 0;
     }
 
@@ -111,7 +112,7 @@ final class IndexFile {
         if (count < writtenCount) {
             file.truncate((long) count * entryBytes);
             writtenCount = count;
-            pending = new byte[0];
+            pending = NO_ENTRIES;
             pendingCount = 0;
         } else {
             pending = pending.clone();

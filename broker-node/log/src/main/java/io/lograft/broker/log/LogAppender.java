@@ -82,7 +82,7 @@ final class LogAppender {
         int at = batches.position();
         for (List<BatchHeader> left = headers; !left.isEmpty(); ) {
             makeRoomFor(left.getFirst().sizeBytes(), left.getFirst().lastOffset(), nowMs);
-            int room = contents.config().segmentBytes() - contents.active().sizeBytes();
+            int room = contents.rollBytes() - contents.active().sizeBytes();
             List<BatchHeader> run =
                     StoredBatchChecks.firstThatFit(left, room, contents.active().baseOffset());
             int size = StoredBatchChecks.sizeBytes(run);
@@ -144,7 +144,7 @@ final class LogAppender {
         Segment active = contents.active();
         active.truncateFailedWrite();
         active.indexes().spill();
-        if (!active.hasRoomFor(size, lastOffset, contents.config().segmentBytes())
+        if (!active.hasRoomFor(size, lastOffset, contents.rollBytes())
                 || active.isOlderThan(contents.config().rollAgeMs(), nowMs)) {
             contents.roll();
         }

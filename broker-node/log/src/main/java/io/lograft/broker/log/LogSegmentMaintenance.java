@@ -22,6 +22,9 @@ final class LogSegmentMaintenance {
     /** Keeps the answer to a follower small. Beyond this, a copy expires its producers by their append times alone. */
     private static final int PRODUCERS_SENT_MAX = 500_000;
 
+    /** How often the files of closed segments that were used meanwhile are released. */
+    private static final long RELEASE_INTERVAL_MS = 600_000;
+
     private final PartitionLogState contents;
     private final CompactionProgressTracker compactions;
     private final PartitionFiles files;
@@ -32,6 +35,8 @@ final class LogSegmentMaintenance {
 
     private long compactingBelow;
     private boolean isCopying;
+    /** When closed segments were last released; -1 before the first tick. */
+    private long releasedAtMs = -1;
 
     /** The segment whose records below the log start are to be erased. It counts only while it is the first one. */
     private Segment toErase;
@@ -73,12 +78,28 @@ final class LogSegmentMaintenance {
             contents.publish();
         }
         compactions.storeInherited(flushTracker.flushedOffset());
+        if (isReleaseDue(nowMs)) {
+            releasedAtMs = nowMs;
+            contents.releaseClosedSegments();
+        } else if (releasedAtMs < 0) {
+            releasedAtMs = nowMs;
+        }
         return rolls;
+    }
+
+    private boolean isReleaseDue(long nowMs) {
+        return releasedAtMs >= 0
+                && contents.segments().size() > 1
+                && Math.abs(nowMs - releasedAtMs) >= RELEASE_INTERVAL_MS;
     }
 
     private boolean isRollDue(long nowMs) {
         boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
+        // An earlier version may have left a large segment in a coordinator's log that gets no more appends.
+        boolean isOversized =
+                contents.config().isOfCoordinator() && contents.active().sizeBytes() > contents.rollBytes();
         return isSpent
+                || isOversized
                 || (toErase == contents.active() && !toErase.isEmpty())
                 || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
     }
@@ -86,6 +107,7 @@ final class LogSegmentMaintenance {
     boolean blocksToTick(long nowMs) {
         return blocksToStartAt(start.offset())
                 || isRollDue(nowMs)
+                || isReleaseDue(nowMs)
                 || contents.appendTimes().isSaveDue(nowMs)
                 || compactions.isInheritedComplete(flushTracker.flushedOffset());
     }

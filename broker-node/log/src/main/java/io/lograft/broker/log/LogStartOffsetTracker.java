@@ -64,9 +64,9 @@ final class LogStartOffsetTracker {
      */
     boolean drop(List<Segment> segments, LogFlushTracker flushTracker, List<FileDeletionTask> discarded)
             throws IOException {
-        int kept = segments.size() - 1;
-        while (kept > 0 && segments.get(kept).baseOffset() > offset) {
-            kept--;
+        int kept = 0;
+        while (kept + 1 < segments.size() && segments.get(kept + 1).baseOffset() <= offset) {
+            kept++;
         }
         long base = segments.get(kept).baseOffset();
         if (kept == 0 || !flushTracker.isDurableBelow(base) || !keepProducers(flushTracker, segments, base)) {

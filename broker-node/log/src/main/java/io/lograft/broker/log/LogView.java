@@ -7,6 +7,7 @@ import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -37,6 +38,17 @@ record LogView(
             return ofViews(segments.subList(0, segments.size() - 1).stream()
                     .map(Segment::view)
                     .toList());
+        }
+
+        /** Returns these segments and one more. It copies references, and looks at no other segment. */
+        Sealed with(SegmentView closed) {
+            List<SegmentView> longer = new ArrayList<>(views.size() + 1);
+            longer.addAll(views);
+            longer.add(closed);
+            return new Sealed(
+                    Collections.unmodifiableList(longer),
+                    sizeBytes + closed.sizeBytes(),
+                    hasAborts || closed.aborts().count() > 0);
         }
 
         private Sealed first(int count) {

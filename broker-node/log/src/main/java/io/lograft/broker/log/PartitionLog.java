@@ -320,6 +320,11 @@ public final class PartitionLog {
         return contents.view().segmentInfos();
     }
 
+    /** Counts the segments, including the active one. Any thread. */
+    public int segmentCount() {
+        return contents.view().segmentCount();
+    }
+
     // ---- damage
 
     /** Returns the operations that find and repair damaged ranges. Any thread. */
@@ -422,11 +427,16 @@ public final class PartitionLog {
 
     /** Gives this time to the records appended since the last call. Call it about once a second, with a trusted time. */
     public void updateAppendTimes(long nowMs) {
-        contents.appendTimes().update(contents.segments(), contents.epochs(), contents.config(), nowMs);
+        contents.updateAppendTimes(nowMs);
     }
 
     public AppendTimes appendTimes() {
         return contents.appendTimes().times();
+    }
+
+    /** Returns true if a coordinator reads this whole log when it takes over. */
+    public boolean isOfCoordinator() {
+        return contents.config().isOfCoordinator();
     }
 
     /** Returns {@code segment.ms}. */

@@ -30,6 +30,9 @@ final class PartitionLogState {
     private final AppendTimeTracker appendTimes;
     private LogConfig config;
     private LogView.Sealed sealed;
+    /** Whether closed segments have newer times than their views. The next roll renews the views. */
+    private boolean hasOutdatedViews;
+
     private ProducerStateLimiter limiter;
     private EpochHistory epochs;
     private RemoteOffsetRange remote = RemoteOffsetRange.NONE;
@@ -53,6 +56,7 @@ final class PartitionLogState {
         this.limiter = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
         segmentsChanged();
         publish();
+        releaseClosedSegments();
     }
 
     /** Returns the last published view. Any thread. */
@@ -161,7 +165,27 @@ final class PartitionLogState {
         full.seal();
         segments.add(Segment.create(files, full.nextOffset()));
         flushTracker.sealed(full, producers(), epochs.lastEpoch());
-        segmentsChanged();
+        if (hasOutdatedViews || !damage.known().isEmpty() || !full.damage().isEmpty()) {
+            segmentsChanged();
+        } else {
+            sealed = sealed.with(full.view());
+        }
+    }
+
+    /** Returns the size at which the active segment is closed. */
+    int rollBytes() {
+        return config.rollBytes(sealed.sizeBytes());
+    }
+
+    /** Frees the memory of the closed segments' open files. A read opens its file again. */
+    void releaseClosedSegments() throws IOException {
+        for (Segment segment : segments.subList(0, segments.size() - 1)) {
+            segment.files().release();
+        }
+    }
+
+    void updateAppendTimes(long nowMs) {
+        hasOutdatedViews |= appendTimes.update(segments, epochs, config, nowMs);
     }
 
     /** Replaces the only, empty segment with one that holds the batch containing the log start. */
@@ -211,6 +235,7 @@ final class PartitionLogState {
 
     void segmentsChanged() {
         sealed = LogView.Sealed.of(segments);
+        hasOutdatedViews = false;
         updateDamage();
     }
 

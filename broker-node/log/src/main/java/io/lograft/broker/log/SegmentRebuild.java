@@ -258,6 +258,7 @@ public final class SegmentRebuild {
     Segment swapIn(Segment replaced) throws IOException {
         FileStore store = files.store();
         long base = old.baseOffset();
+        replaced.files().keepOpen();
         for (LogFile file : replaced.files().all()) {
             // The store keeps a replaced file open for its readers, which it cannot do with a missing one.
             if (!store.exists(file.path())) {

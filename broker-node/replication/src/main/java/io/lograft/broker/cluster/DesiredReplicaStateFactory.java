@@ -23,6 +23,7 @@ import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class DesiredReplicaStateFactory {
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
-        LogConfig log = logConfig(defaults.log(), settings);
+        LogConfig log = logConfig(defaults.log(), settings, topic.internalTopic());
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
@@ -120,7 +121,10 @@ final class DesiredReplicaStateFactory {
     }
 
     /** Applies a topic's overrides to the broker's log settings. The quorum has already validated the values. */
-    static LogConfig logConfig(LogConfig broker, Map<String, String> topic) {
+    static LogConfig logConfig(LogConfig broker, Map<String, String> topic, Optional<InternalTopic> internal) {
+        // Schemas are rarely replaced, so their log is little more than their live state.
+        boolean isOfCoordinator =
+                internal.filter(kind -> kind != InternalTopic.SCHEMAS).isPresent();
         return new LogConfig(
                 StorageSettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),
                 StorageSettingTable.ROLL_MS
@@ -135,10 +139,10 @@ final class DesiredReplicaStateFactory {
                         .ofTopic(topic)
                         .map(LogConfig.Timestamps::of)
                         .orElse(broker.timestamps()),
-                cleanup(broker.cleanup(), topic));
+                cleanup(broker.cleanup(), topic, isOfCoordinator));
     }
 
-    private static CleanupConfig cleanup(CleanupConfig broker, Map<String, String> topic) {
+    private static CleanupConfig cleanup(CleanupConfig broker, Map<String, String> topic, boolean isOfCoordinator) {
         Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(topic);
         RetentionConfig retention = new RetentionConfig(
                 RetentionSettingTable.RETENTION_MS
@@ -152,7 +156,8 @@ final class DesiredReplicaStateFactory {
                 RetentionSettingTable.CLEANER_RATIO.ofTopic(topic).orElse(former.dirtyRatioMin()),
                 RetentionSettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
                 RetentionSettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
-                RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()));
+                RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()),
+                isOfCoordinator);
         return new CleanupConfig(
                 policy.map(words -> words.contains(RetentionSettingTable.DELETE))
                         .orElse(broker.deletes()),

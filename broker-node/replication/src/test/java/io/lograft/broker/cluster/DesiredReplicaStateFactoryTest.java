@@ -12,6 +12,7 @@ import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,8 @@ class DesiredReplicaStateFactoryTest {
 
     @Test
     void aTopicThatSaysNothingFollowsTheBroker() {
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, Map.of())).isEqualTo(BROKER);
+        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, Map.of(), Optional.empty()))
+                .isEqualTo(BROKER);
     }
 
     @Test
@@ -39,17 +41,32 @@ class DesiredReplicaStateFactoryTest {
                 "min.compaction.lag.ms", "8",
                 "max.compaction.lag.ms", "9",
                 "delete.retention.ms", "10");
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic).cleanup())
+        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty())
+                        .cleanup())
                 .isEqualTo(new CleanupConfig(
                         true, true, new RetentionConfig(-1, 77), new CompactionConfig(0.25, 8, 9, 10)));
     }
 
     @Test
     void aCompactedTopicIsNotDeletedFrom() {
-        CleanupConfig cleanup = DesiredReplicaStateFactory.logConfig(BROKER, Map.of("cleanup.policy", "compact"))
+        CleanupConfig cleanup = DesiredReplicaStateFactory.logConfig(
+                        BROKER, Map.of("cleanup.policy", "compact"), Optional.empty())
                 .cleanup();
         assertThat(cleanup.compacts()).isTrue();
         assertThat(cleanup.deletes()).isFalse();
+    }
+
+    @Test
+    void aCoordinatorsTopicRollsEarlyWhateverSizeItWasCreatedWith() {
+        Map<String, String> topic = Map.of("cleanup.policy", "compact", "segment.bytes", "104857600");
+        for (InternalTopic kind : List.of(InternalTopic.OFFSETS, InternalTopic.TRANSACTIONS, InternalTopic.QUEUES)) {
+            assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.of(kind))
+                            .rollBytes(0))
+                    .isEqualTo(512 << 10);
+        }
+        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty())
+                        .rollBytes(0))
+                .isEqualTo(100 << 20);
     }
 
     @Test

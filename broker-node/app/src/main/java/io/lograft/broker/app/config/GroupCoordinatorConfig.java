@@ -9,7 +9,7 @@ import io.lograft.broker.group.GroupCoordinatorSettings;
  * @param settings limits and timeouts
  * @param partitionCount the partition count with which that topic is created
  * @param replicationFactor its replication factor, capped at the number of brokers
- * @param segmentBytes its segment size, which is small because a coordinator reads all segments when it takes over
+ * @param segmentBytes its greatest segment size
  */
 public record GroupCoordinatorConfig(
         GroupCoordinatorSettings settings,

@@ -213,7 +213,9 @@ public final class BatchCleaner {
         }
         boolean continues =
                 gapBase >= 0 && gapEpoch == header.leaderEpoch() && header.lastOffset() - gapBase <= Integer.MAX_VALUE;
-        if (!continues) {
+        if (continues) {
+            changes++;
+        } else {
             endGap(sink);
             gapBase = header.baseOffset();
             gapEpoch = header.leaderEpoch();
@@ -232,7 +234,7 @@ public final class BatchCleaner {
         }
     }
 
-    /** How many batches did not stay as they were. */
+    /** Counts changes to batches. It rises before the sink gets the batch that has the change. */
     public long changes() {
         return changes;
     }

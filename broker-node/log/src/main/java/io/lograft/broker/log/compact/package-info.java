@@ -1,5 +1,6 @@
 /**
  * The decisions of compaction: which log is due and how far ({@link io.lograft.broker.log.compact.CompactionPolicy}),
+ * whose turn it is ({@link io.lograft.broker.log.compact.CompactionScheduler}),
  * which segments become one ({@link io.lograft.broker.log.compact.CompactionSegmentGrouper}), which records stay in
  * each batch ({@link io.lograft.broker.log.compact.BatchCleaner}, with the newest offset of each key from
  * {@link io.lograft.broker.log.compact.OffsetMap}), and how fast it may go

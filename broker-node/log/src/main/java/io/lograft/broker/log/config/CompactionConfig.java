@@ -11,8 +11,10 @@ import java.time.Duration;
  * @param lagMinMs records younger than this are not compacted ({@code min.compaction.lag.ms})
  * @param lagMaxMs once a record is this old it is compacted whatever the ratio ({@code max.compaction.lag.ms})
  * @param tombstoneMs how long a tombstone stays once it is the last record of its key ({@code delete.retention.ms})
+ * @param isOfCoordinator true if a coordinator reads the whole log when it takes over, so that it is compacted early
  */
-public record CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs) {
+public record CompactionConfig(
+        double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs, boolean isOfCoordinator) {
     /** The documented defaults. */
     public static final CompactionConfig DEFAULTS =
             new CompactionConfig(0.5, 0, Long.MAX_VALUE, Duration.ofDays(1).toMillis());
@@ -22,5 +24,10 @@ public record CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxM
         RetentionSettingTable.CLEANER_LAG_MIN.require(lagMinMs);
         RetentionSettingTable.CLEANER_LAG_MAX.require(lagMaxMs);
         RetentionSettingTable.CLEANER_TOMBSTONES.require(tombstoneMs);
+    }
+
+    /** Creates the settings of a user's topic. */
+    public CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs) {
+        this(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, false);
     }
 }

@@ -38,6 +38,11 @@ public record LogConfig(
         }
     }
 
+    /** Holds about 7,000 committed offsets. */
+    private static final int COORDINATOR_ROLL_BYTES_MIN = 512 << 10;
+
+    private static final int COORDINATOR_ROLLS_PER_LOG = 8;
+
     /** The documented defaults. */
     public static final LogConfig DEFAULTS = new LogConfig(
             1 << 30,
@@ -62,6 +67,20 @@ public record LogConfig(
     public long rollAgeMs() {
         long age = segmentAge.toMillis();
         return cleanup.compacts() ? Math.min(age, cleanup.compaction().lagMaxMs()) : age;
+    }
+
+    /**
+     * Returns the size at which a segment is closed. Compaction leaves out the active segment, so in a coordinator's log
+     * that stays small beside the closed ones. If compaction stalls, the segments grow instead of their number.
+     */
+    public int rollBytes(long closedBytes) {
+        long wanted = Math.max(COORDINATOR_ROLL_BYTES_MIN, closedBytes / COORDINATOR_ROLLS_PER_LOG);
+        return isOfCoordinator() ? (int) Math.min(segmentBytes, wanted) : segmentBytes;
+    }
+
+    /** Returns true if a coordinator reads this whole log when it takes over. */
+    public boolean isOfCoordinator() {
+        return cleanup.compacts() && cleanup.compaction().isOfCoordinator();
     }
 
     public LogConfig withSegmentBytes(int bytes) {

@@ -68,13 +68,25 @@ final class CompactionPolicyTest {
         assertThat(CompactionSegmentGrouper.of(SEGMENTS, 200))
                 .containsExactly(SEGMENTS.subList(0, 2), SEGMENTS.subList(2, 3));
         assertThat(CompactionSegmentGrouper.of(SEGMENTS, 99)).hasSize(3);
-        CompactionSegmentInfo far = new CompactionSegmentInfo(30, 1L + Integer.MAX_VALUE, 1, 0, 0);
-        CompactionSegmentInfo tooFar = new CompactionSegmentInfo(30, 2L + Integer.MAX_VALUE, 1, 0, 0);
+        CompactionSegmentInfo far = new CompactionSegmentInfo(30, 1L + Integer.MAX_VALUE, 100, 0, 0);
+        CompactionSegmentInfo tooFar = new CompactionSegmentInfo(30, 2L + Integer.MAX_VALUE, 100, 0, 0);
         assertThat(CompactionSegmentGrouper.of(List.of(SEGMENTS.getFirst(), far), 200))
                 .hasSize(1);
         assertThat(CompactionSegmentGrouper.of(List.of(SEGMENTS.getFirst(), tooFar), 200))
                 .hasSize(2);
         assertThat(CompactionSegmentGrouper.of(List.of(), 200)).isEmpty();
+    }
+
+    @Test
+    void aLargeSegmentIsMergedOnceItsNeighboursHaveHalfOfItsSize() {
+        CompactionSegmentInfo large = new CompactionSegmentInfo(0, 10, 1_000_000, 0, 0);
+        CompactionSegmentInfo second = new CompactionSegmentInfo(10, 20, 250_000, 0, 0);
+        CompactionSegmentInfo smaller = new CompactionSegmentInfo(20, 30, 249_999, 0, 0);
+        CompactionSegmentInfo enough = new CompactionSegmentInfo(20, 30, 250_000, 0, 0);
+        assertThat(CompactionSegmentGrouper.of(List.of(large, second, smaller), 1 << 30))
+                .containsExactly(List.of(large), List.of(second, smaller));
+        assertThat(CompactionSegmentGrouper.of(List.of(large, second, enough), 1 << 30))
+                .hasSize(1);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.CompactionScheduler;
 import io.lograft.broker.log.compact.CompactionThrottle;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -17,13 +18,14 @@ import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -38,11 +40,15 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Compacts the replicas of one log directory on a dedicated thread, like Kafka's log cleaner. It takes one due replica
- * at a time, highest dirty ratio first. The partition loops own the logs, so they plan each compaction and swap in its
- * segments. A replica whose compaction fails is skipped for a backoff period.
+ * Compacts the replicas of one log directory on a dedicated thread, like Kafka's log cleaner. After each run, the
+ * {@link CompactionScheduler} chooses a replica again. The partition loops own the logs, so they plan each compaction
+ * and swap in its segments. A replica whose compaction fails is skipped for a backoff period.
+ *
+ * <p>All replicas are planned once in each backoff period. A replica is also planned after its run, and a coordinator's
+ * log as soon as it has closed a segment.
  *
  * <p>{@link #start} and {@link #close} may be called by any thread; all else belongs to the compactor's thread.
  */
@@ -61,7 +67,7 @@ public final class Compactor implements AutoCloseable {
      * @param mapBytesMax memory for the newest offset of each key; where there are more keys it takes several runs
      * @param bufferBytes memory for what is written
      * @param bytesPerSecondMax limit of what is read and written; Double.MAX_VALUE for none
-     * @param backoffMs how long it waits once nothing is due
+     * @param backoffMs how often it looks at all replicas
      */
     public record Settings(long mapBytesMax, int bufferBytes, double bytesPerSecondMax, long backoffMs) {
         /** The documented defaults. */
@@ -71,8 +77,8 @@ public final class Compactor implements AutoCloseable {
     /** The backoff of a replica whose compaction failed: its end time and its length. */
     private record SetAside(long untilMs, long pauseMs) {}
 
-    /** A replica with the plan of its compaction. */
-    private record Candidate(ReplicaRuntime partition, CompactionPolicy.Plan plan) {}
+    /** What a partition's loop tells of its log. */
+    private record Planned(CompactionPolicy.Plan plan, boolean isOfCoordinator, int segmentCount) {}
 
     private final Collection<ReplicaRuntime> replicas;
     private final Settings settings;
@@ -84,6 +90,9 @@ public final class Compactor implements AutoCloseable {
     private final CompactionThrottle throttle;
     private final SecureRandom random = new SecureRandom();
     private final Map<PartitionId, SetAside> setAside = new HashMap<>();
+    private final CompactionScheduler<ReplicaRuntime> scheduler = new CompactionScheduler<>();
+    /** The coordinators' logs, each with its count of segments when it was last planned. */
+    private final Map<ReplicaRuntime, Integer> coordinatorLogs = new HashMap<>();
 
     /** One compactor for each directory, so that a hung disk stops no other. They share the memory for keys, and the rate. */
     public static List<Compactor> forEach(
@@ -132,9 +141,20 @@ public final class Compactor implements AutoCloseable {
 
     private void run() {
         try {
+            long planAllAtMs = clock.nowMs();
             while (!isStopped(0)) {
-                if (!compactMostDirty()) {
-                    isStopped(TimeUnit.MILLISECONDS.toNanos(settings.backoffMs()));
+                if (clock.nowMs() >= planAllAtMs) {
+                    planAll();
+                    planAllAtMs = clock.nowMs() + settings.backoffMs();
+                } else {
+                    plan(rolledCoordinatorLogs());
+                }
+                Optional<ReplicaRuntime> next = scheduler.next(this::canRun);
+                if (next.isPresent()) {
+                    scheduler.ran(next.get(), compact(next.get()));
+                    plan(List.of(next.get()));
+                } else {
+                    awaitWork(planAllAtMs);
                 }
             }
         } catch (InterruptedException e) {
@@ -146,57 +166,69 @@ public final class Compactor implements AutoCloseable {
         return stopped.await(waitNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Compacts the due replica with the highest dirty ratio. Returns false if none is due. */
-    private boolean compactMostDirty() throws InterruptedException {
-        Candidate most = null;
-        double ratioMax = 0;
-        long lagMax = 0;
-        for (Candidate candidate : candidates()) {
-            CompactionPolicy.Plan plan = candidate.plan();
-            ratioMax = Math.max(ratioMax, plan.dirtyRatio());
-            lagMax = Math.max(lagMax, plan.lagMs());
-            // An erasure has a deadline, so busy compacted logs must not hold it up.
-            boolean isFirst = most == null
-                    || (!most.plan().isErasure()
-                            && (plan.isErasure()
-                                    || plan.dirtyRatio() > most.plan().dirtyRatio()));
-            if (plan.isDue()
-                    && isFirst
-                    && !isSetAside(candidate.partition())
-                    && !candidate.partition().storage().areFilesHeld()) {
-                most = candidate;
-            }
+    /** Waits until this time, or until a coordinator's log has closed a segment. */
+    private void awaitWork(long untilMs) throws InterruptedException {
+        long leftMs = untilMs - clock.nowMs();
+        while (leftMs > 0
+                && !isStopped(TimeUnit.MILLISECONDS.toNanos(Math.min(leftMs, POLL_MS)))
+                && rolledCoordinatorLogs().isEmpty()) {
+            leftMs = untilMs - clock.nowMs();
         }
-        stats.byCompactor.put(this, new Stats.DirectoryStats(ratioMax, lagMax, setAside.size()));
-        if (most == null) {
-            return false;
-        }
-        compact(most);
-        return true;
     }
 
-    private List<Candidate> candidates() throws InterruptedException {
-        Map<ReplicaRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> plans = new LinkedHashMap<>();
+    private List<ReplicaRuntime> rolledCoordinatorLogs() {
+        return coordinatorLogs.entrySet().stream()
+                .filter(planned -> planned.getKey().log().segmentCount() != planned.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void planAll() throws InterruptedException {
+        Set<ReplicaRuntime> present = new HashSet<>(replicas);
+        scheduler.retain(present::contains);
+        coordinatorLogs.keySet().retainAll(present);
+        setAside.keySet().retainAll(present.stream().map(ReplicaRuntime::id).collect(Collectors.toSet()));
+        plan(present);
+    }
+
+    /** Gives the scheduler the current plans of these replicas, and updates the metrics. */
+    private void plan(Collection<ReplicaRuntime> partitions) throws InterruptedException {
+        Map<ReplicaRuntime, CompletableFuture<Planned>> answers = new LinkedHashMap<>();
         long agesAtMs = agesAtMs(clock.wallMs(), isClockSound.getAsBoolean());
-        for (ReplicaRuntime partition : replicas) {
-            plans.put(
+        for (ReplicaRuntime partition : partitions) {
+            answers.put(
                     partition,
-                    partition.storage().withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
+                    partition
+                            .storage()
+                            .withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)
+                                    .map(plan -> new Planned(plan, log.isOfCoordinator(), log.segmentCount()))
+                                    .orElse(null)));
         }
-        List<Candidate> candidates = new ArrayList<>();
-        for (Map.Entry<ReplicaRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : plans.entrySet()) {
-            try {
-                await(entry.getValue())
-                        .flatMap(plan -> plan)
-                        .ifPresent(plan -> candidates.add(new Candidate(entry.getKey(), plan)));
-            } catch (IOException failed) {
-                // The partition's loop has reported the failure.
-                LOG.debug("{}: {}", entry.getKey().name(), failed.toString());
-            }
+        for (Map.Entry<ReplicaRuntime, CompletableFuture<Planned>> answer : answers.entrySet()) {
+            ReplicaRuntime partition = answer.getKey();
+            coordinatorLogs.remove(partition);
+            awaitPlan(partition, answer.getValue())
+                    .ifPresentOrElse(planned -> take(partition, planned), () -> scheduler.remove(partition));
         }
-        setAside.keySet()
-                .retainAll(plans.keySet().stream().map(ReplicaRuntime::id).collect(Collectors.toSet()));
-        return candidates;
+        stats.byCompactor.put(this, new Stats.DirectoryStats(scheduler.backlog(), setAside.size(), clock));
+    }
+
+    private Optional<Planned> awaitPlan(ReplicaRuntime partition, CompletableFuture<Planned> answer)
+            throws InterruptedException {
+        try {
+            return await(answer);
+        } catch (IOException failed) {
+            // The partition's loop has reported the failure.
+            LOG.debug("{}: {}", partition.name(), failed.toString());
+            return Optional.empty();
+        }
+    }
+
+    private void take(ReplicaRuntime partition, Planned planned) {
+        scheduler.update(partition, planned.plan(), planned.isOfCoordinator(), clock.nowMs());
+        if (planned.isOfCoordinator()) {
+            coordinatorLogs.put(partition, planned.segmentCount());
+        }
     }
 
     /** While the clock cannot be trusted, plans are made as if no record had any age. */
@@ -221,36 +253,33 @@ public final class Compactor implements AutoCloseable {
         return Optional.empty();
     }
 
-    private boolean isSetAside(ReplicaRuntime partition) {
+    private boolean canRun(ReplicaRuntime partition) {
         SetAside aside = setAside.get(partition.id());
-        return aside != null && clock.nowMs() < aside.untilMs();
+        return (aside == null || clock.nowMs() >= aside.untilMs())
+                && !partition.storage().areFilesHeld();
     }
 
-    private void compact(Candidate candidate) throws InterruptedException {
-        ReplicaRuntime partition = candidate.partition();
-        long end = candidate.plan().end();
+    /** Runs one compaction pass, and sets the replica aside if it fails. Returns the offset that it reached, or -1. */
+    private long compact(ReplicaRuntime partition) throws InterruptedException {
         try {
-            // Runs at least once, because a log without dirty bytes may have expired tombstones.
-            long cleanedTo = runOnce(partition);
-            while (cleanedTo < end && cleanedTo >= 0) {
-                cleanedTo = runOnce(partition);
-            }
-            if (cleanedTo >= 0) {
-                setAside.remove(partition.id());
-            } else {
-                // The segments changed during the compaction, so it is retried after a backoff.
-                setAside.put(partition.id(), new SetAside(clock.nowMs() + settings.backoffMs(), settings.backoffMs()));
-            }
+            return runOnce(partition);
         } catch (ClosedChannelException left) {
-            setAside.put(partition.id(), new SetAside(clock.nowMs() + settings.backoffMs(), settings.backoffMs()));
+            return retryLater(partition);
         } catch (IOException failed) {
             if (!partition.isStopped()) {
                 failed(partition, failed);
             }
+            return -1;
         }
     }
 
-    /** Runs one compaction pass. Returns the offset that it reached, or -1 if it was aborted. */
+    /** Sets a replica aside whose segments changed during its compaction, and returns -1. */
+    private long retryLater(ReplicaRuntime partition) {
+        setAside.put(partition.id(), new SetAside(clock.nowMs() + settings.backoffMs(), settings.backoffMs()));
+        return -1;
+    }
+
+    /** Runs one compaction pass. Returns the offset that it reached, or -1 if it was aborted or no longer needed. */
     private long runOnce(ReplicaRuntime partition) throws IOException, InterruptedException {
         long startMs = clock.nowMs();
         long wallMs = clock.wallMs();
@@ -272,7 +301,7 @@ public final class Compactor implements AutoCloseable {
         }
         Compaction.Result result = begun.get().run();
         if (!result.isDone()) {
-            return -1;
+            return retryLater(partition);
         }
         boolean isNoted = await(partition.storage().withLogOnDisk((log, highWatermark) -> {
                     log.compacted(result);
@@ -281,23 +310,29 @@ public final class Compactor implements AutoCloseable {
                 .orElse(false);
         long tookMs = clock.nowMs() - startMs;
         stats.done(result, tookMs);
-        LOG.info(
-                "{}: {} up to offset {} in {} ms: {} records of {} left, {} bytes read, {} written",
-                partition.name(),
-                result.isErasure() ? "erased the expired records of the segment" : "compacted",
-                result.cleanedTo(),
-                tookMs,
-                result.recordsKept(),
-                result.recordsRead(),
-                result.bytesRead(),
-                result.bytesWritten());
+        // A busy coordinator's log is compacted every few seconds.
+        LOG.atLevel(coordinatorLogs.containsKey(partition) ? Level.DEBUG : Level.INFO)
+                .log(
+                        "{}: {} up to offset {} in {} ms: {} records of {} left, {} bytes read, {} written",
+                        partition.name(),
+                        result.isErasure() ? "erased the expired records of the segment" : "compacted",
+                        result.cleanedTo(),
+                        tookMs,
+                        result.recordsKept(),
+                        result.recordsRead(),
+                        result.bytesRead(),
+                        result.bytesWritten());
         if (result.opaqueBatches() > 0) {
             LOG.warn(
                     "{}: {} batches were left unchanged, because their records cannot be decoded or need a larger heap",
                     partition.name(),
                     result.opaqueBatches());
         }
-        return isNoted ? result.cleanedTo() : -1;
+        if (!isNoted) {
+            return retryLater(partition);
+        }
+        setAside.remove(partition.id());
+        return result.cleanedTo();
     }
 
     private Compaction.Host host(ReplicaRuntime partition) {
@@ -385,17 +420,29 @@ public final class Compactor implements AutoCloseable {
         private final AtomicLong lastRunMs = new AtomicLong();
         private final Map<Compactor, DirectoryStats> byCompactor = new ConcurrentHashMap<>();
 
-        /** The results of a compactor's last scan of its directory. */
-        private record DirectoryStats(double dirtyRatioMax, long lagMsMax, int setAside) {}
+        /** The state of a compactor's directory when it last made plans. */
+        private record DirectoryStats(CompactionScheduler.Backlog backlog, int setAside, Clock clock) {
+            /** Reads the clock, so that the figure also rises during a long run, or if the disk hangs. */
+            double backlogSeconds() {
+                long nowMs = clock.nowMs();
+                return (nowMs - backlog.dueSinceMs().orElse(nowMs)) / MS_PER_SECOND;
+            }
+        }
 
         /** Registers the compaction metrics. */
         public Stats(BrokerMetrics metrics) {
             metrics.register(
                     Metric.COMPACTION_DIRTY_RATIO,
-                    () -> each(DirectoryStats::dirtyRatioMax).max().orElse(0));
+                    () -> each(stats -> stats.backlog().dirtyRatioMax()).max().orElse(0));
             metrics.register(
                     Metric.COMPACTION_LAG,
-                    () -> each(DirectoryStats::lagMsMax).max().orElse(0) / MS_PER_SECOND);
+                    () -> each(stats -> stats.backlog().lagMsMax()).max().orElse(0) / MS_PER_SECOND);
+            metrics.register(
+                    Metric.COMPACTION_BACKLOG_BYTES,
+                    () -> each(stats -> stats.backlog().dueBytes()).sum());
+            metrics.register(
+                    Metric.COMPACTION_BACKLOG_AGE,
+                    () -> each(DirectoryStats::backlogSeconds).max().orElse(0));
             metrics.register(
                     Metric.COMPACTION_SET_ASIDE,
                     () -> each(DirectoryStats::setAside).sum());
