@@ -300,6 +300,7 @@ final class DamageRun {
                             > range.endOffset() - range.startOffset()) {
                 return false;
             }
+            throw Invariant.DAMAGE_HEALS.broken("giving up " + range + " has failed: " + refused.getMessage());
         }
         result.join()
                 .aborted()
@@ -316,10 +317,12 @@ final class DamageRun {
         writers.pause();
         await(Invariant.DAMAGE_HEALS, () -> unless(writers.isIdle(), "a producer waits"));
         // Above its checkpoints, a log that has lost records looks like one with a half-written end.
-        await(Invariant.DAMAGE_HEALS, () -> cluster.replicaDisks().stream()
-                .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) == 0)
-                .findFirst()
-                .map(disk -> disk + " has no checkpoint"));
+        await(
+                Invariant.DAMAGE_HEALS,
+                () -> cluster.replicaDisks().stream()
+                        .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) == 0)
+                        .findFirst()
+                        .map(disk -> disk + " has no checkpoint"));
         cluster.replicaDisks().forEach(disk -> disk.machine().crash());
         for (ObservedDisk disk : cluster.replicaDisks()) {
             long checkpointed = disk.checkpointedEnd(DamagedCluster.EVENTS_NAME);
