@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A broker that may download 100 bytes a second, and so needs about ten seconds for each chunk. */
+/** A broker that may download 100 bytes a second, and so needs about twenty seconds for each object. */
 final class DownloadQuotaTest {
     private static final int BYTES_PER_SECOND = 100;
 
@@ -21,10 +21,10 @@ final class DownloadQuotaTest {
 
     @BeforeEach
     void upload() {
-        broker.write(60);
+        broker.write(120);
         broker.pass(4_000);
         chunks = broker.objects().stream()
-                .flatMap(object -> broker.downloads().index(object).join().chunks().stream())
+                .flatMap(object -> broker.downloads().index(object).join().asOneChunk().chunks().stream())
                 .toList();
     }
 
@@ -58,7 +58,7 @@ final class DownloadQuotaTest {
             assertThat(cursor.refusal()).isEmpty();
         }
 
-        assertThat(read).isEqualTo(range(0, 60));
+        assertThat(read).isEqualTo(range(0, 120));
     }
 
     @Test
@@ -67,7 +67,7 @@ final class DownloadQuotaTest {
         assertThat(broker.readFrom(0)).isEqualTo(range(0, second));
         broker.write(2);
 
-        assertThat(broker.readFrom(60)).containsExactly(60L, 61L);
+        assertThat(broker.readFrom(120)).containsExactly(120L, 121L);
         assertThat(broker.readFrom(0)).isEqualTo(range(0, second));
     }
 

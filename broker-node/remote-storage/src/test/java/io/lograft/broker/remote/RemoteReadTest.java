@@ -54,6 +54,17 @@ final class RemoteReadTest {
     }
 
     @Test
+    void theIntactChunksOfADamagedSmallObjectAreRead() {
+        upload(60);
+        RemoteObject object = broker.objects().getFirst();
+        long second = broker.downloads().index(object).join().chunks().get(1).baseOffset();
+        broker.store.objects.get(object.key())[BatchHeader.LEADER_EPOCH_POSITION + 3] ^= 1;
+
+        assertThat(broker.readFrom(0)).isEmpty();
+        assertThat(broker.readFrom(second)).isEqualTo(range(second, 60));
+    }
+
+    @Test
     void everyDamagedByteOfTheBatchesAndTheIndexIsNoticed() {
         upload(30);
         RemoteObject object = broker.objects().getFirst();

@@ -7,6 +7,7 @@ import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,21 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
         return decoded(
                 store.get(object.key(), chunk.position(), chunk.sizeBytes()),
                 bytes -> chunk.verified(object.key(), bytes));
+    }
+
+    /** An object's index, and all its batches unless a chunk is damaged. */
+    public record Content(RemoteObjectIndex index, Optional<ByteBuffer> batches) {}
+
+    /** Downloads the batches and the index of a small object with one request. */
+    public CompletableFuture<Content> content(RemoteObject object) {
+        int sizeBytes = Math.toIntExact(object.sizeBytes());
+        return decoded(store.get(object.key(), 0, sizeBytes + object.indexBytes()), bytes -> {
+            RemoteObjectIndex index = RemoteObjectIndex.decode(
+                    object.key(), Arrays.copyOfRange(bytes, Math.min(sizeBytes, bytes.length), bytes.length));
+            ByteBuffer batches = ByteBuffer.wrap(Arrays.copyOf(bytes, sizeBytes));
+            boolean isIntact = index.chunks().stream().allMatch(chunk -> chunk.isIntactIn(batches));
+            return new Content(index, isIntact ? Optional.of(batches) : Optional.empty());
+        });
     }
 
     /** The entry of an object that was found without a manifest. An object does not know when it was uploaded. */

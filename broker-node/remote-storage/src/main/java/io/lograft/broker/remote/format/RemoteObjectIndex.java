@@ -42,6 +42,12 @@ public record RemoteObjectIndex(List<Chunk> chunks, List<AbortedTransaction> abo
                             "the checksum of the offsets " + baseOffset + " to " + (nextOffset - 1)
                                     + " does not match"));
         }
+
+        /** Returns true if this chunk's checksum matches its bytes among all batches of its object. */
+        boolean isIntactIn(ByteBuffer ofObject) {
+            return position + sizeBytes <= ofObject.limit()
+                    && RemoteFileEnvelope.crc(ofObject.slice((int) position, sizeBytes)) == crc;
+        }
     }
 
     public RemoteObjectIndex {
@@ -62,6 +68,18 @@ public record RemoteObjectIndex(List<Chunk> chunks, List<AbortedTransaction> abo
             }
         }
         return low;
+    }
+
+    /** Returns an index with one chunk for all batches. That chunk has no checksum, so they must be verified already. */
+    public RemoteObjectIndex asOneChunk() {
+        Chunk all = new Chunk(
+                chunks.getFirst().baseOffset(),
+                chunks.getLast().nextOffset(),
+                0,
+                chunks.stream().mapToInt(Chunk::sizeBytes).sum(),
+                chunks.stream().mapToLong(Chunk::maxTimestampMs).max().orElseThrow(),
+                0);
+        return new RemoteObjectIndex(List.of(all), aborted);
     }
 
     /** The aborted transactions that overlap the offsets from {@code from} to below {@code end}. */

@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
  *
  * <p>A download starts only when there is space for it. A chunk stays pinned until it is read to its end, or its reader
  * has been idle for a while. So when the cache is full, readers take turns instead of evicting each other's unread
- * chunks.
+ * chunks. Read-ahead uses only the room and the downloads that no waiting reader needs.
  */
 final class RemoteChunkCache {
     /** The room that a download gets before its size is known. */
@@ -45,7 +45,20 @@ final class RemoteChunkCache {
     private static final int DOWNLOADS_MAX = 32;
     private static final int REQUESTS_MAX = 100_000;
     private static final int STREAKS_MAX = 10_000;
-    private static final int AHEAD_MAX = 8;
+
+    /** One reader is served ahead by at most so many chunks of the usual size. */
+    private static final int AHEAD_USUAL_MAX = 8;
+
+    /** One reader is served ahead by at most so many small chunks. */
+    static final int AHEAD_MAX = 64;
+
+    /** Read-ahead starts only while fewer downloads run, so that a new reader need not wait for a free one. */
+    private static final int AHEAD_DOWNLOADS_MAX = 24;
+
+    private static final int AHEAD_REQUESTS_MAX = 4_096;
+
+    /** A smaller chunk counts as this size, because its bookkeeping takes heap too. */
+    private static final int CHUNK_BYTES_MIN = 2_048;
 
     /** An offset of a partition. The leader epoch is part of it, as an unclean leader may use an offset again. */
     record Position(PartitionId partition, int leaderEpoch, long offset) {
@@ -58,8 +71,16 @@ final class RemoteChunkCache {
         }
     }
 
-    /** Where a chunk is in the store. */
-    record Location(RemoteObject object, RemoteObjectIndex index, int number) {
+    /**
+     * Where a chunk is in the store.
+     *
+     * @param batches the verified chunk, if it was downloaded together with the index
+     */
+    record Location(RemoteObject object, RemoteObjectIndex index, int number, Optional<ByteBuffer> batches) {
+        Location(RemoteObject object, RemoteObjectIndex index, int number) {
+            this(object, index, number, Optional.empty());
+        }
+
         RemoteObjectIndex.Chunk chunk() {
             return index.chunks().get(number);
         }
@@ -70,11 +91,25 @@ final class RemoteChunkCache {
         CompletableFuture<Location> locate(long offset);
 
         CompletableFuture<ByteBuffer> download(Location location);
+
+        /** Returns the objects from this offset on that are known without a request, as long as each is one chunk. */
+        default List<RemoteObject> smallObjectsFrom(long offset) {
+            return List.of();
+        }
+
+        /** Returns true if the manifest has changed since this origin was created. */
+        default boolean isOutdated() {
+            return false;
+        }
     }
 
     /** Verified batches, with the offsets at which the next chunks begin. */
     record Loaded(
-            Position base, long nextOffset, ByteBuffer batches, List<AbortedTransaction> aborted, List<Long> ahead) {}
+            Position base, long nextOffset, ByteBuffer batches, List<AbortedTransaction> aborted, List<Long> ahead) {
+        int cachedBytes() {
+            return roomFor(batches.limit());
+        }
+    }
 
     /**
      * A request for the chunk at a position. It is kept briefly after a failure, so that retries do not reach the
@@ -109,6 +144,10 @@ final class RemoteChunkCache {
 
     private final Map<Position, ChunkRequest> requests = new HashMap<>();
     private final Set<ChunkRequest> waiting = new LinkedHashSet<>();
+
+    /** The read-ahead that has not started, and that no reader waits for yet. */
+    private final Set<ChunkRequest> planned = new LinkedHashSet<>();
+
     private final Queue<ChunkRequest> failed = new ArrayDeque<>();
     private int downloadCount;
 
@@ -125,6 +164,10 @@ final class RemoteChunkCache {
         this.usualBytes = usualBytes;
         this.bytesMax = bytesMax;
         this.nowMs = nowMs;
+    }
+
+    private static int roomFor(long chunkBytes) {
+        return Math.toIntExact(Math.max(chunkBytes, CHUNK_BYTES_MIN));
     }
 
     synchronized long usedBytes() {
@@ -145,7 +188,7 @@ final class RemoteChunkCache {
 
     private void hold(Loaded chunk) {
         if (spare.remove(chunk.base())) {
-            spareBytes -= chunk.batches().limit();
+            spareBytes -= chunk.cachedBytes();
         }
         held.remove(chunk.base());
         held.put(chunk.base(), nowMs.getAsLong());
@@ -154,7 +197,7 @@ final class RemoteChunkCache {
     private void release(Loaded chunk) {
         if (held.remove(chunk.base()) != null) {
             spare.add(chunk.base());
-            spareBytes += chunk.batches().limit();
+            spareBytes += chunk.cachedBytes();
         }
     }
 
@@ -167,6 +210,11 @@ final class RemoteChunkCache {
                         .map(offset -> chunks.get(position.at(offset)))
                         .filter(Objects::nonNull)
                         .forEach(this::release);
+                Loaded next = chunks.get(position.at(chunk.nextOffset()));
+                for (int count = 0; next != null && count < AHEAD_MAX; count++) {
+                    release(next);
+                    next = chunks.get(position.at(next.nextOffset()));
+                }
             });
         }
         startWaiting();
@@ -193,8 +241,13 @@ final class RemoteChunkCache {
     private ChunkRequest enqueue(Position position, Origin origin) {
         ChunkRequest request = requests.get(position);
         if (request == null) {
-            request = new ChunkRequest(position, usualBytes);
+            List<RemoteObject> known = origin.smallObjectsFrom(position.offset());
+            request = new ChunkRequest(
+                    position,
+                    known.isEmpty() ? usualBytes : roomFor(known.getFirst().sizeBytes()));
             requests.put(position, request);
+            waiting.add(request);
+        } else if (planned.remove(request)) {
             waiting.add(request);
         }
         if (!request.done.isCompletedExceptionally()) {
@@ -205,31 +258,57 @@ final class RemoteChunkCache {
     }
 
     /**
-     * A reader has reached the end of a chunk. The next ones are downloaded ahead of it if there is plenty of room: half
-     * as many as it has read in a row, so that a reader that stops wastes at most a third of the downloads.
+     * A reader has reached the end of these consecutive chunks. The next ones are downloaded ahead of it if there is
+     * plenty of room: half as many as it has read in a row, so that a reader that stops wastes at most a third of the
+     * downloads.
      */
-    void consumed(Loaded chunk, Origin origin, long belowOffset) {
+    void consumed(List<Loaded> read, Origin origin, long belowOffset) {
         synchronized (this) {
-            release(chunk);
-            int streak = 1 + Objects.requireNonNullElse(streaks.remove(chunk.base()), 0);
-            streaks.put(chunk.base().at(chunk.nextOffset()), streak);
+            read.forEach(this::release);
+            Loaded last = read.getLast();
+            int streak = read.size()
+                    + Objects.requireNonNullElse(streaks.remove(read.getFirst().base()), 0);
+            streaks.put(last.base().at(last.nextOffset()), Math.min(streak, 2 * AHEAD_MAX));
             if (streaks.size() > STREAKS_MAX) {
                 streaks.remove(streaks.keySet().iterator().next());
             }
-            long room = waiting.isEmpty() ? bytesMax / 2 - (usedBytes - spareBytes) : 0;
-            for (long offset :
-                    chunk.ahead().subList(0, Math.min(streak / 2, chunk.ahead().size()))) {
-                Position next = chunk.base().at(offset);
-                if (offset < belowOffset
-                        && room >= usualBytes
-                        && !chunks.containsKey(next)
-                        && !requests.containsKey(next)) {
-                    enqueue(next, origin);
-                    room -= usualBytes;
-                }
-            }
+            planAhead(last, Math.min(streak / 2, AHEAD_MAX), origin, belowOffset);
         }
         startWaiting();
+    }
+
+    private void planAhead(Loaded last, int countMax, Origin origin, long belowOffset) {
+        long room = (long) AHEAD_USUAL_MAX * usualBytes;
+        int count = 0;
+        for (ChunkRequest next : chunksAfter(last, origin)) {
+            room -= next.reservedBytes;
+            if (++count > countMax
+                    || room < 0
+                    || next.position.offset() >= belowOffset
+                    || planned.size() >= AHEAD_REQUESTS_MAX) {
+                return;
+            }
+            if (!chunks.containsKey(next.position) && requests.putIfAbsent(next.position, next) == null) {
+                next.origin = origin;
+                next.requestedMs = nowMs.getAsLong();
+                planned.add(next);
+            }
+        }
+    }
+
+    /** The rest of the chunk's object, the small objects after it, and the first chunk of what follows those. */
+    private List<ChunkRequest> chunksAfter(Loaded chunk, Origin origin) {
+        List<ChunkRequest> next = new ArrayList<>();
+        for (long offset : chunk.ahead().subList(0, chunk.ahead().size() - 1)) {
+            next.add(new ChunkRequest(chunk.base().at(offset), usualBytes));
+        }
+        long offset = chunk.ahead().getLast();
+        for (RemoteObject object : origin.smallObjectsFrom(offset)) {
+            next.add(new ChunkRequest(chunk.base().at(offset), roomFor(object.sizeBytes())));
+            offset = object.nextOffset();
+        }
+        next.add(new ChunkRequest(chunk.base().at(offset), usualBytes));
+        return next;
     }
 
     /** Frees what readers have left, and asks waiting readers whether they are still there. Several times a second. */
@@ -292,7 +371,30 @@ final class RemoteChunkCache {
             downloadCount++;
             admitted.add(request);
         }
+        admitPlanned(admitted);
         return admitted;
+    }
+
+    /**
+     * Starts read-ahead. It is given up if a reader waits for room, if half of the cache is pinned, or if it is old. It is
+     * also given up after a change of the manifest, because each download would then have to fetch the new one.
+     */
+    private void admitPlanned(List<ChunkRequest> admitted) {
+        for (Iterator<ChunkRequest> next = planned.iterator();
+                next.hasNext() && downloadCount < AHEAD_DOWNLOADS_MAX; ) {
+            ChunkRequest request = next.next();
+            next.remove();
+            if (waiting.isEmpty()
+                    && nowMs.getAsLong() - request.requestedMs < HOLD_MS
+                    && !request.origin.isOutdated()
+                    && usedBytes - spareBytes + request.reservedBytes <= bytesMax / 2
+                    && reserve(request.reservedBytes)) {
+                downloadCount++;
+                admitted.add(request);
+            } else {
+                requests.remove(request.position);
+            }
+        }
     }
 
     /** A chunk that is larger than the whole cache gets it alone. */
@@ -303,7 +405,7 @@ final class RemoteChunkCache {
         }
         usedBytes += bytes;
         for (Iterator<Position> oldest = spare.iterator(); oldest.hasNext() && usedBytes > bytesMax; ) {
-            int freed = chunks.remove(oldest.next()).batches().limit();
+            int freed = chunks.remove(oldest.next()).cachedBytes();
             oldest.remove();
             usedBytes -= freed;
             spareBytes -= freed;
@@ -315,16 +417,17 @@ final class RemoteChunkCache {
     private CompletableFuture<Optional<Loaded>> download(ChunkRequest request, Location location) {
         RemoteObjectIndex.Chunk chunk = location.chunk();
         synchronized (this) {
-            boolean fits = chunk.sizeBytes() <= request.reservedBytes;
-            usedBytes -= request.reservedBytes - (fits ? chunk.sizeBytes() : 0);
-            request.reservedBytes = chunk.sizeBytes();
+            int neededBytes = roomFor(chunk.sizeBytes());
+            boolean fits = neededBytes <= request.reservedBytes;
+            usedBytes -= request.reservedBytes - (fits ? neededBytes : 0);
+            request.reservedBytes = neededBytes;
             if (!fits) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
         }
         List<Long> ahead = location.index().chunks().stream()
                 .skip(location.number())
-                .limit(AHEAD_MAX)
+                .limit(AHEAD_USUAL_MAX)
                 .map(RemoteObjectIndex.Chunk::nextOffset)
                 .toList();
         List<AbortedTransaction> aborted = location.index().abortedIn(chunk.baseOffset(), chunk.nextOffset());

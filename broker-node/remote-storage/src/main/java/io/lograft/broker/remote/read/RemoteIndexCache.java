@@ -13,14 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A size-limited LRU cache of the lookup structures of remote storage: manifests (lists of a partition's objects),
- * manifest pages, and the index of each object. It locates the chunk of an object that holds a given offset.
+ * manifest pages, and the index of each object. It finds the object that holds a given offset.
  * Thread-safe.
  */
 final class RemoteIndexCache {
-    private static final int ENTRY_BYTES = 256;
+    /** The heap that one entry of a manifest takes. */
+    static final int ENTRY_BYTES = 256;
 
     private record CacheEntry(Object value, long sizeBytes) {}
 
@@ -69,7 +71,7 @@ final class RemoteIndexCache {
         return find(page.key(), Page.class).map(Page::objects);
     }
 
-    /** The objects that an entry stands for. */
+    /** The entries that a page lists, which may be pages too. An entry that is no page stands for itself. */
     CompletableFuture<List<RemoteObject>> objects(RemoteObject entry) {
         if (!entry.isPage()) {
             return CompletableFuture.completedFuture(List.of(entry));
@@ -91,23 +93,24 @@ final class RemoteIndexCache {
                 }));
     }
 
-    /** Locates the chunk that holds an offset of the remote range. */
-    CompletableFuture<RemoteChunkCache.Location> locate(PartitionId partition, RemoteOffsetRange span, long offset) {
-        return manifest(partition, span)
-                .thenCompose(manifest -> holding(manifest.entries(), offset, span))
-                .thenCompose(this::objects)
-                .thenCompose(objects -> holding(objects, offset, span))
-                .thenCompose(object -> index(object)
-                        .thenApply(index -> new RemoteChunkCache.Location(object, index, index.chunkOf(offset))));
-    }
-
-    private static CompletableFuture<RemoteObject> holding(
-            List<RemoteObject> entries, long offset, RemoteOffsetRange span) {
-        return RemoteObject.holding(entries, offset)
-                .filter(entry -> entry.baseOffset() <= offset)
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> CompletableFuture.failedFuture(
-                        ObjectStoreException.damaged(span.manifestKey(), "it lists no object with offset " + offset)));
+    /**
+     * Returns the object that holds an offset, and all entries after it. The pages that hold the offset are replaced by
+     * their entries.
+     */
+    CompletableFuture<List<RemoteObject>> entriesFrom(List<RemoteObject> entries, long offset, RemoteOffsetRange span) {
+        List<RemoteObject> rest = entries.stream()
+                .dropWhile(entry -> entry.nextOffset() <= offset)
+                .toList();
+        if (rest.isEmpty() || rest.getFirst().baseOffset() > offset) {
+            return CompletableFuture.failedFuture(
+                    ObjectStoreException.damaged(span.manifestKey(), "it lists no object with offset " + offset));
+        }
+        if (!rest.getFirst().isPage()) {
+            return CompletableFuture.completedFuture(rest);
+        }
+        return objects(rest.getFirst())
+                .thenCompose(ofPage -> entriesFrom(
+                        Stream.concat(ofPage.stream(), rest.stream().skip(1)).toList(), offset, span));
     }
 
     private synchronized <T> Optional<T> find(Object key, Class<T> type) {

@@ -6,8 +6,12 @@ import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.cache.SegmentReadCache;
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
@@ -19,9 +23,13 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +46,7 @@ public final class RemoteLogReader implements FetchBatchSource {
     private final RemoteTransferRateLimiter rateLimiter;
     private final EventLoop loop;
     private final RemoteIndexCache catalog;
+    private final UpcomingEntryCache upcoming;
     private final RemoteChunkCache chunks;
     private final RemoteBatchPositionCache outlines;
     private final RemoteChunkCache pieces;
@@ -58,12 +67,14 @@ public final class RemoteLogReader implements FetchBatchSource {
         this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8);
         this.outlines = new RemoteBatchPositionCache(cacheBytes / 16);
         this.pieces = new RemoteChunkCache(cacheBytes / 16, RemoteBatchPositionCache.PIECE_BYTES, loop.clock()::nowMs);
-        this.chunks = new RemoteChunkCache(cacheBytes - cacheBytes / 4, loop.clock()::nowMs);
+        this.upcoming = new UpcomingEntryCache(cacheBytes / 8, loop.clock()::nowMs);
+        this.chunks = new RemoteChunkCache(cacheBytes / 8 * 5, loop.clock()::nowMs);
         this.search = new RemoteTimestampSearch(downloader, catalog, loop.clock()::nowMs);
         this.scattered = new RemoteLogReader(this);
         loop.scheduleEvery(TICK_MS, () -> {
             chunks.tick();
             pieces.tick();
+            upcoming.tick();
         });
     }
 
@@ -74,6 +85,7 @@ public final class RemoteLogReader implements FetchBatchSource {
         this.catalog = sequential.catalog;
         this.outlines = sequential.outlines;
         this.pieces = sequential.pieces;
+        this.upcoming = sequential.upcoming;
         this.chunks = sequential.chunks;
         this.search = sequential.search;
         this.scattered = this;
@@ -98,7 +110,11 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     public long cachedBytes() {
-        return catalog.usedBytes() + chunks.usedBytes() + outlines.usedBytes() + pieces.usedBytes();
+        return catalog.usedBytes()
+                + upcoming.usedBytes()
+                + chunks.usedBytes()
+                + outlines.usedBytes()
+                + pieces.usedBytes();
     }
 
     @Override
@@ -201,11 +217,45 @@ public final class RemoteLogReader implements FetchBatchSource {
             partition.wakeWatchers();
             return new ReadCommittedResult(new LogReadResult.Batches(List.of(), offset, 0), List.of());
         }
-        LogReadResult.Batches batches = slice(chunk.get().batches(), offset, limit, end);
-        if (batches.nextOffset() == chunk.get().nextOffset() || batches.nextOffset() >= localStart) {
-            chunks.consumed(chunk.get(), new PartitionOrigin(partition), Math.min(localStart, span.endOffset()));
+        return readCached(partition, chunk.get(), offset, limit, end);
+    }
+
+    /** Reads from this chunk, and continues in the cached chunks after it while it has less than one usual chunk. */
+    private ReadCommittedResult readCached(
+            ReplicaRuntime partition, RemoteChunkCache.Loaded first, long offset, LogReadSizeLimit limit, long end) {
+        long localStart = partition.log().logStartOffset();
+        long remoteEnd = Math.min(localStart, partition.log().remote().endOffset());
+        List<RemoteChunkCache.Loaded> consumed = new ArrayList<>();
+        List<ByteBuffer> slices = new ArrayList<>();
+        Map<Long, AbortedTransaction> abortedByMarker = new TreeMap<>();
+        long nextOffset = offset;
+        int sizeBytes = 0;
+        for (Optional<RemoteChunkCache.Loaded> next = Optional.of(first); next.isPresent(); ) {
+            RemoteChunkCache.Loaded chunk = next.get();
+            int room = limit.bytesMax() - sizeBytes;
+            LogReadResult.Batches batches = slice(
+                    chunk.batches(), nextOffset, slices.isEmpty() ? limit : new LogReadSizeLimit(room, room), end);
+            slices.addAll(batches.slices());
+            chunk.aborted().forEach(aborted -> abortedByMarker.put(aborted.markerOffset(), aborted));
+            nextOffset = batches.nextOffset();
+            sizeBytes += batches.sizeBytes();
+            if (nextOffset == chunk.nextOffset() || nextOffset >= localStart) {
+                consumed.add(chunk);
+            }
+            boolean continues = !isScattered()
+                    && nextOffset == chunk.nextOffset()
+                    && nextOffset < Math.min(end, remoteEnd)
+                    && sizeBytes < Math.min(limit.bytesMax(), RemoteChunkCache.USUAL_BYTES)
+                    && consumed.size() < RemoteChunkCache.AHEAD_MAX;
+            next = continues ? chunks.find(chunk.base().at(nextOffset)) : Optional.empty();
         }
-        return new ReadCommittedResult(batches, chunk.get().aborted());
+        if (!consumed.isEmpty()) {
+            PartitionOrigin origin = new PartitionOrigin(partition);
+            consumed.forEach(origin::passed);
+            chunks.consumed(consumed, origin, remoteEnd);
+        }
+        return new ReadCommittedResult(
+                new LogReadResult.Batches(slices, nextOffset, sizeBytes), List.copyOf(abortedByMarker.values()));
     }
 
     /** Whole batches from the one that holds the offset, by the rules of a local read. */
@@ -246,21 +296,83 @@ public final class RemoteLogReader implements FetchBatchSource {
 
     private final class PartitionOrigin implements RemoteChunkCache.Origin {
         private final ReplicaRuntime partition;
+        private final String manifestKey;
 
         PartitionOrigin(ReplicaRuntime partition) {
             this.partition = partition;
+            this.manifestKey = partition.log().remote().manifestKey();
+        }
+
+        @Override
+        public boolean isOutdated() {
+            return !manifestKey.equals(partition.log().remote().manifestKey());
+        }
+
+        @Override
+        public List<RemoteObject> smallObjectsFrom(long offset) {
+            return upcoming.from(positionOf(partition, offset), manifestKey).stream()
+                    .takeWhile(PartitionOrigin::isSmallObject)
+                    .limit(RemoteChunkCache.AHEAD_MAX)
+                    .toList();
+        }
+
+        private static boolean isSmallObject(RemoteObject entry) {
+            return !entry.isPage() && entry.sizeBytes() <= RemoteChunkCache.USUAL_BYTES;
+        }
+
+        void passed(RemoteChunkCache.Loaded chunk) {
+            if (!isScattered()) {
+                upcoming.passed(chunk.base().at(chunk.nextOffset() - 1), manifestKey);
+            }
         }
 
         @Override
         public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
-            return logged(catalog.locate(partition.id(), partition.log().remote(), offset));
+            return logged(objectAt(offset).thenCompose(object -> locateIn(object, offset)));
+        }
+
+        /** Asks the shared cache only for the manifest and the pages that the reader's own entries do not cover. */
+        private CompletableFuture<RemoteObject> objectAt(long offset) {
+            RemoteOffsetRange span = partition.log().remote();
+            RemoteChunkCache.Position position = positionOf(partition, offset);
+            List<RemoteObject> kept = upcoming.from(position, span.manifestKey());
+            if (!kept.isEmpty() && !kept.getFirst().isPage()) {
+                return CompletableFuture.completedFuture(kept.getFirst());
+            }
+            CompletableFuture<List<RemoteObject>> known = kept.isEmpty()
+                    ? catalog.manifest(partition.id(), span).thenApply(RemoteManifest::entries)
+                    : CompletableFuture.completedFuture(kept);
+            return known.thenCompose(entries -> catalog.entriesFrom(entries, offset, span))
+                    .thenApply(entries -> {
+                        if (!isScattered()) {
+                            upcoming.keep(position, span.manifestKey(), entries);
+                        }
+                        return entries.getFirst();
+                    });
+        }
+
+        /** A small object is one chunk, and takes one request. If it is damaged, its intact chunks are read one by one. */
+        private CompletableFuture<RemoteChunkCache.Location> locateIn(RemoteObject object, long offset) {
+            Function<RemoteObjectIndex, RemoteChunkCache.Location> byIndex =
+                    index -> new RemoteChunkCache.Location(object, index, index.chunkOf(offset));
+            if (!isSmallObject(object)) {
+                return catalog.index(object).thenApply(byIndex);
+            }
+            return throttle((int) object.sizeBytes())
+                    .thenCompose(now -> downloader.content(object))
+                    .thenApply(content -> content.batches().isPresent()
+                            ? new RemoteChunkCache.Location(
+                                    object, content.index().asOneChunk(), 0, content.batches())
+                            : byIndex.apply(content.index()));
         }
 
         @Override
         public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
             RemoteChunkCache.Position base =
                     positionOf(partition, location.chunk().baseOffset());
-            return downloadOnly(location).thenApply(batches -> {
+            CompletableFuture<ByteBuffer> download =
+                    location.batches().map(CompletableFuture::completedFuture).orElseGet(() -> downloadOnly(location));
+            return download.thenApply(batches -> {
                 if (isScattered()) {
                     outlines.learn(base, location, batches);
                 }

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -110,12 +109,15 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
         }
 
         CompletableFuture<Optional<OffsetAndTime>> first(long timestampMs) {
-            Predicate<RemoteObject> reaches = entry -> entry.maxTimestampMs() >= timestampMs;
+            return firstUnder(manifest.entries(), timestampMs);
+        }
+
+        private CompletableFuture<Optional<OffsetAndTime>> firstUnder(List<RemoteObject> entries, long timestampMs) {
             return firstAmong(
-                    within(manifest.entries()).filter(reaches),
-                    entry -> catalog.objects(entry)
-                            .thenCompose(objects -> firstAmong(
-                                    within(objects).filter(reaches), object -> firstIn(object, timestampMs))));
+                    within(entries).filter(entry -> entry.maxTimestampMs() >= timestampMs),
+                    entry -> entry.isPage()
+                            ? catalog.objects(entry).thenCompose(ofPage -> firstUnder(ofPage, timestampMs))
+                            : firstIn(entry, timestampMs));
         }
 
         private CompletableFuture<Optional<OffsetAndTime>> firstIn(RemoteObject object, long timestampMs) {
@@ -127,24 +129,26 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
         }
 
         CompletableFuture<Optional<OffsetAndTime>> greatest(long fromMs) {
-            return greatestMs().thenCompose(greatestMs -> greatestMs < fromMs ? nothing() : first(greatestMs));
+            return greatestUnder(manifest.entries())
+                    .thenCompose(greatestMs -> greatestMs < fromMs ? nothing() : first(greatestMs));
         }
 
         /** Only the first chunk may have its greatest timestamp in a deleted record, so only that one is downloaded. */
-        private CompletableFuture<Long> greatestMs() {
-            List<RemoteObject> entries = within(manifest.entries()).toList();
-            return catalog.objects(entries.getFirst()).thenCompose(ofFirst -> {
-                List<RemoteObject> objects = within(ofFirst).toList();
-                long laterMs = Stream.concat(
-                                entries.stream().skip(1), objects.stream().skip(1))
-                        .mapToLong(RemoteObject::maxTimestampMs)
-                        .max()
-                        .orElse(-1);
-                RemoteObject first = objects.getFirst();
-                return first.baseOffset() >= start || first.maxTimestampMs() <= laterMs
-                        ? CompletableFuture.completedFuture(Math.max(laterMs, first.maxTimestampMs()))
-                        : greatestIn(first).thenApply(firstMs -> Math.max(firstMs, laterMs));
-            });
+        private CompletableFuture<Long> greatestUnder(List<RemoteObject> entries) {
+            RemoteObject first = within(entries).findFirst().orElseThrow();
+            long laterMs = within(entries)
+                    .skip(1)
+                    .mapToLong(RemoteObject::maxTimestampMs)
+                    .max()
+                    .orElse(-1);
+            if (first.isPage()) {
+                return catalog.objects(first)
+                        .thenCompose(this::greatestUnder)
+                        .thenApply(firstMs -> Math.max(firstMs, laterMs));
+            }
+            return first.baseOffset() >= start || first.maxTimestampMs() <= laterMs
+                    ? CompletableFuture.completedFuture(Math.max(laterMs, first.maxTimestampMs()))
+                    : greatestIn(first).thenApply(firstMs -> Math.max(firstMs, laterMs));
         }
 
         private CompletableFuture<Long> greatestIn(RemoteObject object) {

@@ -57,7 +57,7 @@ final class RemoteChunkCacheTest {
                 for (var chunk = cache.find(spot(reader, next[reader]));
                         chunk.isPresent();
                         chunk = cache.find(spot(reader, ++next[reader]))) {
-                    cache.consumed(chunk.get(), origin, Long.MAX_VALUE);
+                    cache.consumed(List.of(chunk.get()), origin, Long.MAX_VALUE);
                 }
                 cache.request(spot(reader, next[reader]), origin);
             }
