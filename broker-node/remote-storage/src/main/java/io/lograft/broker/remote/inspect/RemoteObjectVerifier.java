@@ -15,16 +15,25 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Verifies one log object in remote storage: downloads its index and batches, and compares them with the object's entry
- * in the partition's manifest (its list of objects). The methods block.
+ * in the partition's manifest (its list of objects). The methods that verify block.
  */
 record RemoteObjectVerifier(AsyncObjectStore store, RemoteObject object) {
-    /** Verifies the object's size and all that follows its batches, with one request. */
-    RemoteObjectIndex footer() throws ObjectStoreException {
+    /** Requests all that follows the object's batches, without blocking. */
+    CompletableFuture<byte[]> requestFooter() {
+        // One more byte shows an object that is too long.
+        return store.get(object.key(), object.sizeBytes(), footerBytes() + 1);
+    }
+
+    private int footerBytes() {
+        return object.indexBytes() + object.producerBytes() + RemoteObjectTrailer.SIZE_BYTES;
+    }
+
+    /** Verifies the object's size and all that follows its batches, from the result of {@link #requestFooter}. */
+    RemoteObjectIndex footer(CompletableFuture<byte[]> request) throws ObjectStoreException {
         String key = object.key();
         int producersEnd = object.indexBytes() + object.producerBytes();
-        int footerBytes = producersEnd + RemoteObjectTrailer.SIZE_BYTES;
-        // One more byte shows an object that is too long.
-        byte[] footer = ObjectStoreRequestAwaiter.await(store.get(key, object.sizeBytes(), footerBytes + 1));
+        int footerBytes = footerBytes();
+        byte[] footer = ObjectStoreRequestAwaiter.await(request);
         if (footer.length != footerBytes) {
             throw ObjectStoreException.damaged(
                     key,

@@ -8,10 +8,13 @@ import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.proto.v1.StorageProblem;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Verifies one partition's objects in remote storage from a given offset, until the {@link BucketVerificationCallState}
@@ -25,6 +28,9 @@ final class RemotePartitionVerifier {
     /** The chunks that are in memory at a time. */
     private static final int WINDOW_CHUNKS = 8;
 
+    /** The footers that a quick verification downloads at a time. */
+    private static final int WINDOW_FOOTERS = 16;
+
     private final BucketVerificationCallState step;
     private final AsyncObjectStore store;
     private final String topic;
@@ -32,6 +38,9 @@ final class RemotePartitionVerifier {
 
     /** The keys that were missing before {@link #pointer} was confirmed. */
     private final Set<String> missedEarlier = new HashSet<>();
+
+    /** The footers that are requested and not verified yet, by the keys of their objects. */
+    private final Map<String, CompletableFuture<byte[]>> footers = new HashMap<>();
 
     private Optional<RemoteLogRecord> pointer;
     private long offset;
@@ -52,6 +61,7 @@ final class RemotePartitionVerifier {
         Optional<RemoteLogRecord> tried = Optional.empty();
         while (pointer.isPresent() && !pointer.equals(tried)) {
             tried = pointer;
+            footers.clear();
             verifyManifest(pointer.get());
         }
         return pointer.isPresent() ? offset : endOffset;
@@ -77,12 +87,27 @@ final class RemotePartitionVerifier {
      * current verification step is over or the manifest is out of date.
      */
     private boolean verifyEntries(List<RemoteObject> entries) throws ObjectStoreException {
-        for (RemoteObject entry : entries) {
-            if (entry.nextOffset() > offset && offset < endOffset && (step.isOver() || !verifyEntry(entry))) {
+        List<RemoteObject> remaining =
+                entries.stream().filter(entry -> entry.nextOffset() > offset).toList();
+        for (int at = 0; at < remaining.size() && offset < endOffset; at++) {
+            if (step.isOver()) {
+                return false;
+            }
+            requestFooters(remaining.subList(at, remaining.size()));
+            if (!verifyEntry(remaining.get(at))) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Requests the footer of the first entry, and in a quick verification also those of the objects after it. */
+    private void requestFooters(List<RemoteObject> entries) {
+        entries.stream()
+                .limit(step.isQuick() ? WINDOW_FOOTERS : 1)
+                .takeWhile(entry -> !entry.isPage())
+                .filter(object -> !footers.containsKey(object.key()))
+                .forEach(object -> footers.put(object.key(), new RemoteObjectVerifier(store, object).requestFooter()));
     }
 
     private boolean verifyEntry(RemoteObject entry) throws ObjectStoreException {
@@ -101,7 +126,7 @@ final class RemotePartitionVerifier {
 
     private boolean verifyObject(RemoteObject object) throws ObjectStoreException {
         RemoteObjectVerifier verifier = new RemoteObjectVerifier(store, object);
-        RemoteObjectIndex index = verifier.footer();
+        RemoteObjectIndex index = verifier.footer(footers.remove(object.key()));
         int count = step.isQuick() ? 0 : index.chunks().size();
         for (int at = index.chunkOf(offset); at < count; at += WINDOW_CHUNKS) {
             List<RemoteObjectIndex.Chunk> window = index.chunks().subList(at, Math.min(count, at + WINDOW_CHUNKS));

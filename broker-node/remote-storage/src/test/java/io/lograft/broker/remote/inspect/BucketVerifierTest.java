@@ -3,6 +3,7 @@ package io.lograft.broker.remote.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.remote.OldTieredHistory;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
@@ -101,6 +102,28 @@ final class BucketVerifierTest {
                 .isEqualTo(1);
         assertThat(problems()).isEmpty();
         assertThat(unnamed()).isEmpty();
+    }
+
+    @Test
+    void aQuickVerificationRequestsManyFootersAtATimeAndEachOnce() throws ObjectStoreException {
+        TieredBroker old = OldTieredHistory.brokerWith(400, 1);
+        BucketVerifier verifier = new BucketVerifier(
+                new ThreadedAsyncObjectStore(old.store, this::request, new ThreadedAsyncObjectStore.Counts()),
+                new BucketVerifierMetadataView(old::image, () -> CompletableFuture.completedFuture(null)),
+                () -> nowMs);
+        Optional<TopicId> topic = Optional.of(TieredBroker.ORDERS.topic());
+        VerifyStorageRequest quick =
+                VerifyStorageRequest.newBuilder().setQuick(true).build();
+        old.store.calls.clear();
+
+        assertThat(verifier.verify(topic, quick).getObjectCount()).isEqualTo(400);
+        assertThat(old.store.calls).filteredOn(call -> call.endsWith(".log")).hasSize(400);
+
+        // The time is up after the first footer, when the others are under way.
+        requestMs = 60_000;
+        old.store.calls.clear();
+        assertThat(verifier.verify(topic, quick).getObjectCount()).isEqualTo(1);
+        assertThat(old.store.calls).filteredOn(call -> call.endsWith(".log")).hasSize(16);
     }
 
     @Test
