@@ -47,8 +47,6 @@ import java.util.function.Function;
  * metadata. Implements {@code metadata restore} and {@code metadata recover}.
  */
 public final class MetadataQuorumRestorer {
-    private static final int READ_THREADS = 8;
-
     /**
      * The arguments of the command.
      *
@@ -150,7 +148,7 @@ public final class MetadataQuorumRestorer {
             return Optional.empty();
         }
         try (ObjectStore store = ObjectStoreFactory.open(config.brokerId(), config.remote());
-                ExecutorService threads = Executors.newFixedThreadPool(READ_THREADS)) {
+                ExecutorService threads = Executors.newFixedThreadPool(RestoreBucketLister.THREAD_COUNT)) {
             var calls = new ThreadedAsyncObjectStore(store, threads, new ThreadedAsyncObjectStore.Counts());
             RestoreBucketLister bucket = RestoreBucketLister.retrying(
                     calls,

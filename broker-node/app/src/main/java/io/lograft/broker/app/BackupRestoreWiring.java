@@ -28,6 +28,7 @@ import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
 import io.lograft.broker.remote.restore.FormerClusterObjectCleaner;
 import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.restore.RestoreContext;
+import io.lograft.broker.remote.restore.RestoreVerificationTask;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
@@ -126,7 +127,7 @@ record BackupRestoreWiring(
     BindableService service() {
         RemoteStorageConfig config = parts.config().remote();
         EventLoop loop = remote.loop();
-        Executor work = threads.workers("restore", RestoreBucketLister.CONCURRENCY);
+        Executor work = threads.workers("restore", RestoreBucketLister.THREAD_COUNT);
         RestoreContext context = new RestoreContext(
                 parts.session()::image,
                 parts.session()::submit,
@@ -144,6 +145,7 @@ record BackupRestoreWiring(
         if (config.url().isPresent()) {
             keepSweeping(context, config);
             remote.tasks().start(cluster.continuation());
+            remote.tasks().start(new RestoreVerificationTask(context));
         }
         return new RestoreServiceApi(
                 new TopicRestore(context),

@@ -540,7 +540,8 @@ public enum Metric {
             Type.GAUGE,
             "lograft_cluster_task_lag_seconds",
             "For how long a task that one broker runs for the cluster has had unfinished work: metadata_backup,"
-                    + " schema_backup, restore_point, bucket_lease, deleted_topic_purge, takeover_cleanup or abandoned_restore."
+                    + " schema_backup, restore_point, bucket_lease, deleted_topic_purge, takeover_cleanup,"
+                    + " restore_verification or abandoned_restore."
                     + " It is 0 on the other brokers.",
             "task"),
     RESTORE_POINT_DELAY(

@@ -44,6 +44,16 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
         return ofTopic(clusterId, partition.topic()) + partition.partition() + "/";
     }
 
+    /** Returns a text that sorts just before a partition's keys with this number, and after those with lower ones. */
+    public static String before(String partitionPrefix, long number) {
+        return String.format(Locale.ROOT, "%s%020d", partitionPrefix, number);
+    }
+
+    /** Returns a text that sorts after all keys of a partition, and before those of the next. */
+    public static String afterAll(String partitionPrefix) {
+        return partitionPrefix + "~";
+    }
+
     /** Parses an object key, or returns empty if it does not have the format that partition leaders write. */
     public static Optional<Name> parse(String key) {
         Matcher name = NAME.matcher(key);

@@ -10,6 +10,7 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
@@ -214,10 +215,14 @@ public final class ClusterRestore {
         CompletableFuture<Optional<String>> blockedReason = takesOver
                 ? LoadedClusterBackup.read(context.bucket(), source).thenCompose(backup -> takeOver(finderIn(backup)))
                 : completedFuture(Optional.empty());
-        return blockedReason.thenApply(why -> RestoreReport.ofState(source, image())
-                .setWasComplete(true)
-                .addAllNotes(why.stream().toList())
-                .build());
+        return blockedReason.thenCompose(why -> RestoreVerificationProgress.read(
+                        context.bucket().store(), image().clusterId())
+                .thenApply(progress -> RestoreReport.ofState(source, image())
+                        .setWasComplete(true)
+                        .addAllNotes(why.stream().toList())
+                        .addAllNotes(progress.map(known -> known.describe(image())).stream()
+                                .toList())
+                        .build()));
     }
 
     /** Takes over the source's objects, or returns the reason why it must not. */
@@ -278,13 +283,34 @@ public final class ClusterRestore {
                     MetadataBackupRestorer.nextProducerId(backup.image(), numberingMs),
                     context.random());
             Run run = new Run(steps, new RestoreManifestCopier(context, finder), access);
-            CompletableFuture<Void> done =
-                    request.getExecute() ? AsyncLoops.repeat(run::takeStep) : completedFuture(null);
+            int unverifiedCount = RestorableRemoteLog.unverifiedCount(
+                    found.stream().flatMap(one -> one.log().stream()).toList());
+            CompletableFuture<Void> done = request.getExecute()
+                    ? scheduleVerification(unverifiedCount).thenCompose(saved -> AsyncLoops.repeat(run::takeStep))
+                    : completedFuture(null);
             return done.thenApply(nothing -> RestoreReport.ofCluster(backup, plan, steps.offsetPlan(image()), image())
                     .addAllNotes(steps.notes())
+                    .addAllNotes(verificationNote(unverifiedCount).stream().toList())
                     .addAllNotes(blockedReason.stream().toList())
                     .build());
         });
+    }
+
+    /** This comes before the steps, because {@link RestoreVerificationTask} looks only once after the restore. */
+    private CompletableFuture<Void> scheduleVerification(int unverifiedCount) {
+        return unverifiedCount > 0 && image().supports(Feature.RESTORE_VERIFICATION)
+                ? RestoreVerificationProgress.START.save(context.bucket().store(), image().clusterId())
+                : completedFuture(null);
+    }
+
+    private Optional<String> verificationNote(int unverifiedCount) {
+        if (unverifiedCount == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                image().supports(Feature.RESTORE_VERIFICATION)
+                        ? RestoreReport.ofVerifiedLater(unverifiedCount)
+                        : RestoreReport.ofUnverified(unverifiedCount));
     }
 
     /** One attempt, which takes one step at a time. */

@@ -5,7 +5,6 @@ import io.lograft.broker.concurrent.DeletionGracePeriod;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.Feature;
@@ -17,11 +16,11 @@ import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.Backoff;
 import io.lograft.model.PartitionId;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -114,11 +113,11 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
                         .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
-    private CompletableFuture<List<Void>> sweepCluster(String clusterId) {
+    private CompletableFuture<Void> sweepCluster(String clusterId) {
         return deleteBelow(BackupObjectKeys.ofCluster(clusterId))
                 .thenCompose(done -> deleteBelow(RestoreNumberAllocator.prefix(clusterId)))
                 .thenCompose(done -> deleteBelow(BucketLeaseKey.prefix(clusterId)))
-                .thenCompose(done -> context.bucket().eachPartition(clusterId, this::sweepPartition));
+                .thenCompose(done -> context.bucket().eachListing(clusterId, this::sweepPartition));
     }
 
     /** The keys of a deleted topic go with its purge. Those of a partition that has adopted none of them stay. */
@@ -128,10 +127,20 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         if (image.partition(id).isEmpty() || pointer.generation() == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        return referencedBy(pointer)
-                .thenCompose(named -> delete(keys.stream()
-                        .map(ObjectStore.Listed::key)
-                        .filter(key -> !named.contains(key) && isObsolete(key, pointer))));
+        List<String> obsolete = keys.stream()
+                .map(ObjectStore.Listed::key)
+                .filter(key -> isObsolete(key, pointer))
+                .toList();
+        if (obsolete.isEmpty() || !pointer.hasManifest()) {
+            return delete(obsolete.stream());
+        }
+        Map<String, RemoteObjectKeys.Name> unnamed = new LinkedHashMap<>();
+        obsolete.forEach(key -> unnamed.put(key, RestoreManifestSelection.nameOf(key)));
+        return context.bucket()
+                .downloads()
+                .manifest(pointer.manifestKey())
+                .thenCompose(manifest -> removeNamed(manifest.entries(), unnamed))
+                .thenCompose(done -> delete(unnamed.keySet().stream()));
     }
 
     /** An object that a tier does not name may have been uploaded after the restore, so it stays until its offsets expire. */
@@ -144,18 +153,27 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
                 .isPresent();
     }
 
-    private CompletableFuture<Set<String>> referencedBy(RemoteLogRecord pointer) {
-        if (!pointer.hasManifest()) {
-            return CompletableFuture.completedFuture(Set.of());
-        }
-        RemoteObjectDownloader downloader = context.bucket().downloads();
-        return downloader
-                .manifest(pointer.manifestKey())
-                .thenCompose(manifest -> downloader
-                        .objects(manifest.entries())
-                        .thenApply(objects -> Stream.concat(manifest.entries().stream(), objects.stream())
-                                .map(RemoteObject::key)
-                                .collect(Collectors.toSet())));
+    /**
+     * Removes the keys that these entries name, directly or through pages. The number in the key of an object or a page is
+     * its base offset, so only the pages that hold such a number are read.
+     */
+    private CompletableFuture<Void> removeNamed(List<RemoteObject> entries, Map<String, RemoteObjectKeys.Name> keys) {
+        entries.forEach(entry -> keys.remove(entry.key()));
+        List<RemoteObject> pages = entries.stream()
+                .filter(RemoteObject::isPage)
+                .filter(page -> keys.values().stream()
+                        .anyMatch(name -> !name.kind().equals(RemoteObjectKeys.MANIFEST)
+                                && name.number() >= page.baseOffset()
+                                && name.number() < page.nextOffset()))
+                .toList();
+        return AsyncLoops.each(
+                        pages,
+                        1,
+                        page -> context.bucket()
+                                .downloads()
+                                .page(page)
+                                .thenCompose(ofPage -> removeNamed(ofPage, keys)))
+                .thenApply(all -> null);
     }
 
     private CompletableFuture<Void> delete(Stream<String> keys) {

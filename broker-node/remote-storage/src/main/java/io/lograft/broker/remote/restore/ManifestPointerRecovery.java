@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Updates cluster metadata that was restored from a backup, so that each partition points to its newest manifest (list
@@ -44,10 +45,9 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
             throw RestoreFailures.failed(
                     "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
         }
-        List<Optional<RestorableRemoteLog>> logs = RestoreFailures.await(bucket.eachPartition(
-                old.clusterId(),
-                (id, keys) -> RestoreManifestSelection.select(bucket, keys)
-                        .thenApply(found -> checked(old, id, keys, found))));
+        NewestManifestFinder manifests = new NewestManifestFinder(bucket, old);
+        List<Optional<RestorableRemoteLog>> logs = RestoreFailures.await(manifests.eachPartition(selected ->
+                CompletableFuture.completedFuture(checked(old, selected.id(), selected.keys(), selected.manifests()))));
         List<RestorableRemoteLog> found =
                 logs.stream().flatMap(Optional::stream).toList();
         // The cluster was upgraded after the backup, or it could not have uploaded.
@@ -57,6 +57,10 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
                         old.index() + 1,
                         List.of(new MetadataRecord.ClusterRecord(old.clusterId(), Feature.REMOTE_STORAGE.version())));
         Set<String> notes = new TreeSet<>();
+        int unverifiedCount = RestorableRemoteLog.unverifiedCount(found);
+        if (unverifiedCount > 0) {
+            notes.add(RestoreReport.ofUnverified(unverifiedCount));
+        }
         return withPointers(PostBackupTopicRecovery.addTo(upgraded, found, notes::add), found, notes);
     }
 

@@ -1,6 +1,8 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
@@ -13,10 +15,19 @@ import java.util.Optional;
  *
  * @param missing the keys of the data objects and manifest pages that the log's manifest lists, but that are not in the
  *     bucket
+ * @param isVerified false if old objects or pages were not looked at, so that more may be missing
  * @param rebuilt the manifest, if it is not in the bucket and was rebuilt from the data objects
  */
 record RestorableRemoteLog(
-        RemoteLogRecord pointer, RemoteManifest.Topic topic, List<String> missing, Optional<RemoteManifest> rebuilt) {
+        RemoteLogRecord pointer,
+        RemoteManifest.Topic topic,
+        List<String> missing,
+        boolean isVerified,
+        Optional<RemoteManifest> rebuilt) {
+    static int unverifiedCount(List<RestorableRemoteLog> logs) {
+        return (int) logs.stream().filter(log -> !log.isVerified()).count();
+    }
+
     PartitionId id() {
         return pointer.id();
     }
@@ -44,6 +55,20 @@ record RestorableRemoteLog(
         RemoteLogRecord known = image.remote().log(id());
         return known.hasManifest()
                 && RestoreManifestSelection.OLDEST_FIRST.compare(pointer.manifestKey(), known.manifestKey()) < 0;
+    }
+
+    /** Returns the objects among these keys that were uploaded after the manifest was written. */
+    List<Listed> laterObjects(List<Listed> keys) {
+        int epoch = leaderEpoch();
+        return RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT).stream()
+                .filter(object -> !RemoteObjectKeys.isTrimmed(object.key()))
+                .filter(object -> {
+                    RemoteObjectKeys.Name name = RestoreManifestSelection.nameOf(object.key());
+                    return name.leaderEpoch() > epoch
+                            || (name.leaderEpoch() == epoch
+                                    && name.number() >= pointer.extent().endOffset());
+                })
+                .toList();
     }
 
     String name() {

@@ -30,7 +30,12 @@ import java.util.stream.Stream;
  * @param saved the lost cluster's metadata backup. The manifests that it names may be much older than the newest in
  *     remote storage, because uploading records does not trigger a metadata backup
  */
-record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved, long wallMs) {
+record RestorableRemoteLogFinder(
+        RestoreBucketLister bucket, ClusterImage saved, long wallMs, NewestManifestFinder manifests) {
+    RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved, long wallMs) {
+        this(bucket, saved, wallMs, new NewestManifestFinder(bucket, saved));
+    }
+
     /**
      * The restorable log found for one partition, if any, with notes for the operator.
      *
@@ -52,13 +57,16 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
 
     /** Finds the logs of all partitions that have keys, or had uploaded records. */
     CompletableFuture<List<Found>> all() {
-        return bucket.eachPartition(saved.clusterId(), this::among).thenCompose(listed -> {
+        return manifests.eachPartition(this::among).thenCompose(listed -> {
             Set<PartitionId> seen = listed.stream().map(Found::id).collect(Collectors.toSet());
             List<PartitionId> unlisted = saved.remote().logs().stream()
                     .filter(pointer -> pointer.extent().hasRecords() && !seen.contains(pointer.id()))
                     .map(RemoteLogRecord::id)
                     .toList();
-            return AsyncLoops.each(unlisted, RestoreBucketLister.CONCURRENCY, id -> among(id, List.of()))
+            return AsyncLoops.each(
+                            unlisted,
+                            RestoreBucketLister.CONCURRENCY,
+                            id -> withoutManifest(id, List.of(), Optional.empty()))
                     .thenApply(others ->
                             Stream.concat(listed.stream(), others.stream()).toList());
         });
@@ -77,15 +85,15 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
                                 + " first move the unused objects away from " + Amount.some(directories));
     }
 
-    CompletableFuture<Found> among(PartitionId id, List<Listed> keys) {
-        List<Listed> objects = RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT);
-        return RestoreManifestSelection.select(bucket, keys)
-                .thenCompose(manifests -> manifests
-                        .chosen()
-                        .map(log -> log.pointer().extent().isBackup()
-                                ? withLaterBackup(log, objects)
-                                : withLaterObjects(log, objects))
-                        .orElseGet(() -> withoutManifest(id, objects, manifests.unreadable())));
+    CompletableFuture<Found> among(NewestManifestFinder.Selected selected) {
+        List<Listed> objects = RestoreManifestSelection.ofKind(selected.keys(), RemoteObjectKeys.OBJECT);
+        return selected.manifests()
+                .chosen()
+                .map(log -> log.pointer().extent().isBackup()
+                        ? withLaterBackup(log, objects)
+                        : withLaterObjects(log, objects))
+                .orElseGet(() -> withoutManifest(
+                        selected.id(), objects, selected.manifests().unreadable()));
     }
 
     /**
@@ -94,14 +102,8 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
      */
     private CompletableFuture<Found> withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
-        List<Listed> later = objects.stream()
-                .filter(object -> !RemoteObjectKeys.isTrimmed(object.key()))
-                .filter(object -> nameOf(object).leaderEpoch() > log.leaderEpoch()
-                        || (nameOf(object).leaderEpoch() == log.leaderEpoch()
-                                && nameOf(object).number() >= extent.endOffset()))
-                .toList();
         Found found = new Found(log.id(), Optional.of(log));
-        return open(later).thenCompose(opened -> {
+        return open(log.laterObjects(objects)).thenCompose(opened -> {
             Optional<RemoteObject> last = RemoteObjectChainSelector.last(opened, false)
                     .filter(object -> object.nextOffset() > extent.endOffset());
             if (last.isEmpty()) {
@@ -109,7 +111,7 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
             }
             return bucket.downloads()
                     .manifest(log.pointer().manifestKey())
-                    .thenCompose(manifest -> extended(manifest, last.get(), opened, log.missing()))
+                    .thenCompose(manifest -> extended(manifest, last.get(), opened, log))
                     .thenApply(longer -> longer.isPresent()
                             ? new Found(log.id(), longer)
                             : found.leaving(log.name() + " ends at offset " + extent.endOffset()
@@ -122,16 +124,20 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
      * between is lost.
      */
     private CompletableFuture<Optional<RestorableRemoteLog>> extended(
-            RemoteManifest manifest, RemoteObject last, List<RemoteObject> later, List<String> missing) {
+            RemoteManifest manifest, RemoteObject last, List<RemoteObject> later, RestorableRemoteLog log) {
         RemoteExtent extent = manifest.extent();
         List<RemoteObject> appended = RemoteObjectChainSelector.upTo(last, later, extent.endOffset());
         if (appended.getFirst().baseOffset() == extent.endOffset()) {
-            return rebuilt(manifest, appended, missing).thenApply(Optional::of);
+            return rebuilt(manifest, appended, log.missing(), log.isVerified()).thenApply(Optional::of);
         }
         return RemoteObjectDownloader.unlessLost(bucket.downloads().objects(manifest.entries()))
                 .thenCompose(named -> named.flatMap(former ->
                                 RemoteObjectChainSelector.continuing(former, last, later, extent.startOffset()))
-                        .map(chain -> rebuilt(withoutObjects(manifest), chain, missingIn(chain, missing))
+                        .map(chain -> rebuilt(
+                                        withoutObjects(manifest),
+                                        chain,
+                                        missingIn(chain, log.missing()),
+                                        log.isVerified())
                                 .thenApply(Optional::of))
                         .orElseGet(() -> completedFuture(Optional.empty())));
     }
@@ -151,8 +157,10 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
         Found found = new Found(log.id(), Optional.of(log));
         return bucket.downloads()
                 .manifest(log.pointer().manifestKey())
-                .thenApply(manifest ->
-                        manifest.entries().stream().map(RemoteObject::key).collect(Collectors.toSet()))
+                .thenCompose(manifest -> RemoteObjectDownloader.unlessLost(
+                                bucket.downloads().objects(manifest.entries()))
+                        .thenApply(all -> all.orElse(manifest.entries())))
+                .thenApply(entries -> entries.stream().map(RemoteObject::key).collect(Collectors.toSet()))
                 .thenCompose(named -> open(objects.stream()
                         .filter(object ->
                                 !named.contains(object.key()) && nameOf(object).leaderEpoch() >= log.leaderEpoch())
@@ -195,7 +203,7 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
                                     && all.stream()
                                             .anyMatch(object -> nameOf(object).number()
                                                     < chain.getFirst().baseOffset());
-                    return rebuilt(empty, chain, List.of()).thenApply(log -> {
+                    return rebuilt(empty, chain, List.of(), true).thenApply(log -> {
                         Found found = new Found(id, Optional.of(log));
                         RemoteExtent extent = log.pointer().extent();
                         String note = problem + ", so one is rebuilt from its objects, with the offsets "
@@ -264,7 +272,7 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
     private CompletableFuture<List<RemoteObject>> open(List<Listed> objects) {
         return AsyncLoops.each(
                         objects,
-                        2,
+                        RestoreBucketLister.PARTITION_REQUESTS_MAX,
                         object -> RemoteObjectDownloader.unlessLost(
                                 bucket.downloads().open(object, wallMs)))
                 .thenApply(opened -> opened.stream().flatMap(Optional::stream).toList());
@@ -272,7 +280,7 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
 
     /** A manifest followed by these objects. Its key is only a name, which tells the epoch of the last upload. */
     private CompletableFuture<RestorableRemoteLog> rebuilt(
-            RemoteManifest before, List<RemoteObject> chain, List<String> missing) {
+            RemoteManifest before, List<RemoteObject> chain, List<String> missing, boolean isVerified) {
         RemoteObject last = chain.getLast();
         List<RemoteObject> entries =
                 Stream.concat(before.entries().stream(), chain.stream()).toList();
@@ -302,6 +310,7 @@ record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved,
                     manifest.pointer(keys.key(RemoteObjectKeys.MANIFEST, manifest.generation(), 0)),
                     manifest.topic(),
                     missing,
+                    isVerified,
                     Optional.of(manifest));
         });
     }

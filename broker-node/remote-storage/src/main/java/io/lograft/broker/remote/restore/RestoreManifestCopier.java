@@ -11,18 +11,22 @@ import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Copies a restored partition's manifest (the list of its objects in remote storage), with the sub-lists called pages,
- * to this cluster's key prefix. The copy still references the source cluster's objects. It is needed because a running
- * source cluster deletes its previous manifest after each upload. One instance serves one restore, and copies objects
- * one at a time.
+ * Copies a restored partition's manifest (the list of its objects in remote storage), with a few of the sub-lists called
+ * pages, to this cluster's key prefix. The copy still references the source cluster's objects and its other pages. It is
+ * needed because a running source cluster deletes its previous manifest after each upload. One instance serves one
+ * restore, and copies objects one at a time.
  */
 final class RestoreManifestCopier {
+    private static final int OLDEST_PAGES_COPIED = 7;
+
     private final RestoreContext context;
     private final RestorableRemoteLogFinder finder;
     private final AtomicReference<CompletableFuture<?>> lastCopy = new AtomicReference<>(completedFuture(null));
@@ -36,11 +40,14 @@ final class RestoreManifestCopier {
     CompletableFuture<Optional<RemoteLogRecord>> of(RestorableRemoteLog planned) {
         String own = RemoteObjectKeys.ofPartition(context.image().get().clusterId(), planned.id());
         RemoteObjectKeys keys = new RemoteObjectKeys(own, planned.leaderEpoch());
-        return store().listAll(RemoteObjectKeys.ofPartition(finder.saved().clusterId(), planned.id()))
-                .thenCompose(listed -> finder.among(planned.id(), listed)
-                        .thenCompose(found -> found.log()
-                                .map(newest -> copy(newest, listed, keys).thenApply(Optional::of))
-                                .orElseGet(() -> completedFuture(Optional.empty()))));
+        return finder.manifests()
+                .onePartition(
+                        planned.id(),
+                        selected -> finder.among(selected)
+                                .thenCompose(found -> found.log()
+                                        .map(newest -> copy(newest, selected.keys(), keys)
+                                                .thenApply(Optional::of))
+                                        .orElseGet(() -> completedFuture(Optional.empty()))));
     }
 
     private CompletableFuture<RemoteLogRecord> copy(
@@ -49,14 +56,8 @@ final class RestoreManifestCopier {
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() ->
                         context.bucket().downloads().manifest(log.pointer().manifestKey()));
-        return source.thenCompose(manifest -> AsyncLoops.each(manifest.entries(), 1, entry -> {
-                    if (entry.isPage()) {
-                        return copyPage(entry, keys);
-                    }
-                    return entry.equals(manifest.entries().getLast()) && mayBeUncommitted(log, manifest, listed)
-                            ? copyObject(entry, keys)
-                            : completedFuture(entry);
-                })
+        return source.thenCompose(manifest -> copyEntries(
+                        manifest.entries(), entriesToCopy(log, manifest, listed), keys)
                 .thenCompose(entries -> {
                     RemoteManifest copy = new RemoteManifest(
                             manifest.id(),
@@ -68,6 +69,33 @@ final class RestoreManifestCopier {
                     return put(keys, RemoteObjectKeys.MANIFEST, copy.generation(), RemoteManifestCodec.encode(copy))
                             .thenApply(copy::pointer);
                 }));
+    }
+
+    private CompletableFuture<List<RemoteObject>> copyEntries(
+            List<RemoteObject> entries, Set<RemoteObject> copied, RemoteObjectKeys keys) {
+        return AsyncLoops.each(entries, RestoreBucketLister.PARTITION_REQUESTS_MAX, entry -> {
+            if (!copied.contains(entry)) {
+                return completedFuture(entry);
+            }
+            return entry.isPage() ? copyPage(entry, keys) : copyObject(entry, keys);
+        });
+    }
+
+    /**
+     * Returns the entries that a running source may delete before their records expire. It deletes a page once the objects
+     * before it have expired, so the oldest pages go first. The newest page may be part of an uncommitted upload.
+     */
+    private Set<RemoteObject> entriesToCopy(RestorableRemoteLog log, RemoteManifest manifest, List<Listed> listed) {
+        List<RemoteObject> pages =
+                manifest.entries().stream().filter(RemoteObject::isPage).toList();
+        Set<RemoteObject> copied = new HashSet<>(pages.subList(0, Math.min(OLDEST_PAGES_COPIED, pages.size())));
+        if (!pages.isEmpty()) {
+            copied.add(pages.getLast());
+        }
+        if (!manifest.entries().isEmpty() && mayBeUncommitted(log, manifest, listed)) {
+            copied.add(manifest.entries().getLast());
+        }
+        return copied;
     }
 
     /**
@@ -97,7 +125,7 @@ final class RestoreManifestCopier {
 
     /** A page that is lost keeps its entry, so that its readers get an error that names it. */
     private CompletableFuture<RemoteObject> copyPage(RemoteObject page, RemoteObjectKeys keys) {
-        return RestoreManifestSelection.objectsOf(context.bucket(), page)
+        return RemoteObjectDownloader.unlessLost(context.bucket().downloads().page(page))
                 .thenCompose(found -> found.map(objects -> put(
                                         keys,
                                         RemoteObjectKeys.PAGE,

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Selects which of a partition's manifests (lists of its remote objects) to restore from, when the cluster metadata
@@ -86,32 +87,41 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
 
     private static CompletableFuture<RestorableRemoteLog> read(
             RestoreBucketLister bucket, String key, Map<String, Long> sizes) {
-        // The objects of a cluster that this one was restored from are not in the listing.
+        // The objects of a cluster that this one was restored from are not in the listing, and its pages list only
+        // those.
         String directory = key.substring(0, key.lastIndexOf('/') + 1);
-        Function<List<RemoteObject>, List<String>> absent = objects -> objects.stream()
-                .filter(object -> object.key().startsWith(directory))
-                .filter(object -> sizes.getOrDefault(object.key(), -1L) != object.storedBytes())
-                .map(RemoteObject::key)
-                .toList();
+        Predicate<RemoteObject> isOwn = entry -> entry.key().startsWith(directory);
         return bucket.downloads()
                 .manifest(key)
-                .thenCompose(manifest -> AsyncLoops.each(
-                                manifest.entries(),
-                                1,
-                                entry -> objectsOf(bucket, entry)
-                                        .thenApply(
-                                                objects -> objects.map(absent).orElse(List.of(entry.key()))))
+                .thenCompose(manifest -> missingUnder(
+                                bucket, manifest.entries(), RestoreBucketLister.PARTITION_REQUESTS_MAX, isOwn, sizes)
                         .thenApply(missing -> new RestorableRemoteLog(
                                 manifest.pointer(key),
                                 manifest.topic(),
-                                missing.stream().flatMap(List::stream).toList(),
+                                missing,
+                                manifest.entries().stream()
+                                        .filter(RemoteObject::isPage)
+                                        .allMatch(isOwn),
                                 Optional.empty())));
     }
 
-    /** The objects that an entry stands for; empty for a page that is missing or damaged. */
-    static CompletableFuture<Optional<List<RemoteObject>>> objectsOf(RestoreBucketLister bucket, RemoteObject entry) {
-        return entry.isPage()
-                ? RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
-                : completedFuture(Optional.of(List.of(entry)));
+    /** Returns the keys of the absent objects under these entries, and of the pages that are missing or damaged. */
+    private static CompletableFuture<List<String>> missingUnder(
+            RestoreBucketLister bucket,
+            List<RemoteObject> entries,
+            int concurrency,
+            Predicate<RemoteObject> isOwn,
+            Map<String, Long> sizes) {
+        Function<RemoteObject, CompletableFuture<List<String>>> ofEntry = entry -> {
+            if (!entry.isPage()) {
+                boolean isListed = sizes.getOrDefault(entry.key(), -1L) == entry.storedBytes();
+                return completedFuture(isListed ? List.of() : List.of(entry.key()));
+            }
+            return RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
+                    .thenCompose(ofPage -> ofPage.map(found -> missingUnder(bucket, found, 1, isOwn, sizes))
+                            .orElseGet(() -> completedFuture(List.of(entry.key()))));
+        };
+        return AsyncLoops.each(entries.stream().filter(isOwn).toList(), concurrency, ofEntry)
+                .thenApply(missing -> missing.stream().flatMap(List::stream).toList());
     }
 }

@@ -84,6 +84,18 @@ final class RestoreReport {
         return report;
     }
 
+    /** Returns the note on old objects that are left for the operator to verify. */
+    static String ofUnverified(int partitionCount) {
+        return "the old objects of " + Amount.of(partitionCount, "partition")
+                + " are not verified; once the cluster serves, run: lograft storage verify --quick";
+    }
+
+    /** Returns the note on old objects that {@link RestoreVerificationTask} verifies. */
+    static String ofVerifiedLater(int partitionCount) {
+        return "the old objects of " + Amount.of(partitionCount, "partition")
+                + " are verified after the restore, while clients run; repeat the command then to see the progress";
+    }
+
     /**
      * Returns a warning that schemas are missing, or empty if they are restored or nothing shows that the source
      * cluster had any.
