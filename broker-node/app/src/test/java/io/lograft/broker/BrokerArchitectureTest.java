@@ -208,6 +208,11 @@ final class BrokerArchitectureTest {
             .orShould()
             .callMethod(ServiceLoader.class, "load", Class.class);
 
+    /** A limit that is sized elsewhere would be missing from the plan's sum. */
+    @ArchTest
+    static final ArchRule ONLY_THE_MEMORY_PLAN_READS_THE_SIZE_OF_THE_HEAP =
+            noClasses().that().doNotHaveSimpleName("MemoryPlan").should().callMethod(Runtime.class, "maxMemory");
+
     @ArchTest
     static final ArchRule NOBODY_SLEEPS = noClasses()
             .that()

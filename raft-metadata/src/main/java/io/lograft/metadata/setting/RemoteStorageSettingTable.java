@@ -56,7 +56,7 @@ public final class RemoteStorageSettingTable {
     public static final Setting<Long> REMOTE_CACHE_BYTES = ROWS.broker("remote.storage.cache.bytes", longsFrom(1 << 20))
             .described(
                     "The heap for what readers download from remote storage. The default is 5 % of the heap beyond 256 MiB,"
-                            + " and at least 16 MiB.");
+                            + " and at least 16 MiB. Unless you set it, manifests and indexes get 4 to 160 MiB more.");
 
     public static final Setting<Long> REMOTE_UPLOAD_RATE = ROWS.broker(
                     "remote.storage.upload.max.bytes.per.second",

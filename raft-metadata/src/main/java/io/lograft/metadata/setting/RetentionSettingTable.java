@@ -89,9 +89,9 @@ public final class RetentionSettingTable {
 
     public static final Setting<Long> CLEANER_MAP_BYTES = ROWS.broker(
                     "log.cleaner.dedupe.buffer.size", longsFrom(1).adjustedTo(1024, 16L << 30))
-            .byDefault(32 << 20)
             .described("The memory for the keys of one compaction run. Each key takes 24 bytes. A partition with more"
-                    + " keys takes several runs. The log directories get equal parts of it.");
+                    + " keys takes several runs. The log directories get equal parts of it. The default is 16 MiB, plus 7 %"
+                    + " of the heap beyond 256 MiB.");
 
     public static final Setting<Integer> CLEANER_BUFFER_BYTES = ROWS.broker(
                     "log.cleaner.io.buffer.size", intsFrom(0).adjustedTo(4096, 64 << 20))

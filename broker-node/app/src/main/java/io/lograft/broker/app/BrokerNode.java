@@ -157,6 +157,7 @@ public final class BrokerNode implements AutoCloseable {
                     image -> SickBrokerDetectionSettings.of(
                             image, node.config.brokerId(), node.serviceParts.settings()::startedWith));
             new BrokerIsolationMonitor(node.member).start();
+            new HeapBudgetUpdater(node.config, node::image).start(node.metadataLoop);
             new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
             VoterPortChecker.checkRaftListener(node.config);
             node.kafka.reserve(
@@ -205,7 +206,8 @@ public final class BrokerNode implements AutoCloseable {
                 metrics,
                 transport.admission(),
                 config.storage().log().producerBudget(),
-                config.groups().budget());
+                config.groups().budget(),
+                config.transactions().budget());
         BrokerDirectoryLayout.migrateMetadataDirectory(config);
         storages = LockedLogDirectories.open(
                 config.brokerId(),

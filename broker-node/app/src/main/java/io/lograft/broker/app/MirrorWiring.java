@@ -22,7 +22,6 @@ import java.util.function.Consumer;
 
 /** Creates the runtime and the gRPC service for mirrors, and connects them to the rest of the broker. */
 record MirrorWiring(MirrorRuntime runtime, BindableService service) {
-    private static final long FETCH_BYTES_MIN = 16L << 20;
 
     /** To be called before the session starts. */
     static MirrorWiring of(
@@ -49,7 +48,7 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
                                 parts.config().remote().newTopicSettings(),
                                 config.topicsInterval(),
                                 config.offsetsInterval(),
-                                FETCH_BYTES_MIN + MemoryBudgetCategory.MIRRORS.bytesOfThisProcess()),
+                                parts.config().heap().plan().bytes(MemoryBudgetCategory.MIRRORS)),
                         Clock.SYSTEM,
                         new SecureRandom()::nextLong),
                 fatal);

@@ -117,6 +117,18 @@ public final class TransactionShard {
                                 + settings.timeoutMsMax() + " ms (transaction.max.timeout.ms)"));
     }
 
+    /** Returns about how much memory the ids take. */
+    public long sizeBytes() {
+        return ids.sizeBytes();
+    }
+
+    /** Returns whether this request would add a transactional id. */
+    public boolean addsId(TransactionRequest request) {
+        return request instanceof TransactionRequest.Init init
+                && TransactionRequest.checkId(init.transactionalId()).isEmpty()
+                && ids.named(init.transactionalId()).isEmpty();
+    }
+
     private Optional<Refused> checkRoom(String transactionalId) {
         return ids.sizeBytes() < idBytesMax || ids.named(transactionalId).isPresent()
                 ? Optional.empty()

@@ -34,7 +34,8 @@ public enum BrokerOverloadLimit {
     REST_CONNECTIONS("rest-connections"),
     GROUP_STATE(GroupSettingTable.STATE_BYTES_MAX.key()),
     PRODUCER_STATES(ProducedRecordSettingTable.PRODUCER_STATES_MAX.key()),
-    PRODUCER_OVERFLOW("producer-overflow");
+    PRODUCER_OVERFLOW("producer-overflow"),
+    HEAP("heap");
 
     private final String label;
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.budget;
 
 /**
- * The limited pools of memory and streams that the clients of one broker share. {@link MemoryBudgetCategory} defines
+ * The limited pools of memory and streams that the clients of one broker share. The {@link MemoryPlan} has
  * the sizes of the memory pools. Each parameter below says what counts against its pool.
  *
  * @param openCalls bytes of the state and the headers of gRPC calls
@@ -17,6 +17,7 @@ package io.lograft.broker.budget;
  * @param relayedResponses response bytes that can pile up when this broker forwards a client's stream to another
  *     broker, and the client stops reading
  * @param unverifiedBytesMax the most bytes that all connections from brokers without a certificate may hold together
+ * @param heap the parent of the pools that lie in the heap
  */
 public record BrokerResourcePools(
         TenantFairSharePool openCalls,
@@ -29,36 +30,33 @@ public record BrokerResourcePools(
         TenantFairSharePool httpResponses,
         TenantFairSharePool relayedResponses,
         long unverifiedBytesMax,
-        LimitRejectionCounter refusals) {
-    /** A tenant's share of this has room for a request of the greatest size, however small the heap is. */
-    private static final long ONE_REQUEST_BYTES = 23 << 20;
+        LimitRejectionCounter refusals,
+        HeapBudget heap) {
 
-    private static final int WATCHES_MIN = 10_000;
-    private static final int HEAP_BYTES_PER_WATCH = 48 << 10;
-
-    /** One user's share has a watch for each connection that the heap allows. */
-    public static long watchesOfHeap(long heapBytes) {
-        return Math.max(WATCHES_MIN, heapBytes / HEAP_BYTES_PER_WATCH);
-    }
-
+    /** Creates pools with a heap budget of their own. */
     public static BrokerResourcePools ofThisProcess() {
-        return ofHeap(Runtime.getRuntime().maxMemory());
+        return of(new HeapBudget(MemoryPlan.ofThisProcess()));
     }
 
+    /** Creates pools with a heap budget of their own, for a heap of this size. */
     public static BrokerResourcePools ofHeap(long heapBytes) {
+        return of(new HeapBudget(MemoryPlan.ofHeap(heapBytes)));
+    }
+
+    public static BrokerResourcePools of(HeapBudget heap) {
+        MemoryPlan plan = heap.plan();
         return new BrokerResourcePools(
-                new TenantFairSharePool(MemoryBudgetCategory.OPEN_CALLS.bytesOf(heapBytes)),
-                new TenantFairSharePool(MemoryBudgetCategory.ORDINARY_REQUESTS.bytesOf(heapBytes)),
-                new TenantFairSharePool(
-                        Math.max(ONE_REQUEST_BYTES, MemoryBudgetCategory.LARGE_REQUESTS.bytesOf(heapBytes))),
-                new TenantFairSharePool(MemoryBudgetCategory.RESPONSES.bytesOf(heapBytes)),
-                new TenantFairSharePool(watchesOfHeap(heapBytes)),
-                new TenantFairSharePool(
-                        Math.max(ONE_REQUEST_BYTES, MemoryBudgetCategory.QUEUED_REQUESTS.bytesOf(heapBytes))),
-                new TenantFairSharePool(MemoryBudgetCategory.READING.bytesOf(heapBytes)),
-                new TenantFairSharePool(MemoryBudgetCategory.HTTP_RESPONSES.bytesOf(heapBytes)),
-                new TenantFairSharePool(MemoryBudgetCategory.RELAYED_RESPONSES.bytesOf(heapBytes)),
-                Math.max(ONE_REQUEST_BYTES, MemoryBudgetCategory.UNVERIFIED_BROKERS.bytesOf(heapBytes)),
-                new LimitRejectionCounter());
+                heap.pool(MemoryBudgetCategory.OPEN_CALLS),
+                new TenantFairSharePool(plan.bytes(MemoryBudgetCategory.ORDINARY_REQUESTS)),
+                new TenantFairSharePool(plan.bytes(MemoryBudgetCategory.LARGE_REQUESTS)),
+                new TenantFairSharePool(plan.bytes(MemoryBudgetCategory.RESPONSES)),
+                new TenantFairSharePool(plan.watchesMax()),
+                heap.pool(MemoryBudgetCategory.QUEUED_REQUESTS),
+                heap.pool(MemoryBudgetCategory.READING),
+                heap.pool(MemoryBudgetCategory.HTTP_RESPONSES),
+                new TenantFairSharePool(plan.bytes(MemoryBudgetCategory.RELAYED_RESPONSES)),
+                plan.bytes(MemoryBudgetCategory.UNVERIFIED_BROKERS),
+                new LimitRejectionCounter(),
+                heap);
     }
 }

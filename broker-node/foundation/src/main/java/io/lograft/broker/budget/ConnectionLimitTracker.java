@@ -46,6 +46,7 @@ public final class ConnectionLimitTracker<C> {
 
     private final ConnectionLimitsConfig config;
     private final ConnectionLimits limits;
+    private final HeapAccount heap;
     private final PendingConnections<C> pending = new PendingConnections<>();
     private final PendingConnections<C> http = new PendingConnections<>();
     private final PendingConnections<C> registry = new PendingConnections<>();
@@ -58,13 +59,18 @@ public final class ConnectionLimitTracker<C> {
     private final PendingConnections<C> unverified = new PendingConnections<>();
 
     private final Set<C> proxied = new HashSet<>();
+    /** The size of {@link #clients}, for the threads that add up the heap budget. */
+    private volatile int clientCount;
+
     /** For how long the ports may still pause. */
     private int pauseCreditMs;
 
-    public ConnectionLimitTracker(ConnectionLimitsConfig config, ConnectionLimits limits) {
+    public ConnectionLimitTracker(ConnectionLimitsConfig config, ConnectionLimits limits, HeapAccount heap) {
+        this.heap = heap;
         this.config = config;
         this.limits = limits;
         this.pauseCreditMs = pauseCreditMsMax();
+        heap.count(() -> (long) clientCount * ConnectionLimits.CLIENT_BYTES);
     }
 
     private int pauseCreditMsMax() {
@@ -164,21 +170,23 @@ public final class ConnectionLimitTracker<C> {
         if (countByAddress.getOrDefault(address, 0) >= config.maxOf(address)) {
             return Optional.of(tooManyOf(address, connection));
         }
-        boolean isFull = clients.size() >= limits.clientsMax()
+        boolean isAtLimit = clients.size() >= limits.clientsMax()
                 || settledDescriptors() >= limits.descriptors() - limits.reserve();
+        boolean isFull = isAtLimit || !heap.takesNewSessions();
+        BrokerOverloadLimit limit = isAtLimit ? BrokerOverloadLimit.CONNECTIONS : BrokerOverloadLimit.HEAP;
         Optional<C> displaced = isFull ? newestOfMajority(tenant) : Optional.empty();
         String full = "this broker has " + clients.size() + " connections of clients and takes no more";
         if (isFull && displaced.isEmpty()) {
-            return Optional.of(new Closing<>(connection, BrokerOverloadLimit.CONNECTIONS, full));
+            return Optional.of(new Closing<>(connection, limit, full));
         }
         pending.remove(connection);
         displaced.ifPresent(this::remove);
         pauseCreditMs = Math.min(pauseCreditMsMax(), pauseCreditMs + PAUSE_MS_PER_ADMISSION);
         clients.put(connection, new Client(address, tenant));
+        clientCount = clients.size();
         countByAddress.merge(address, 1, Integer::sum);
         byTenant.computeIfAbsent(tenant, first -> new LinkedHashSet<>()).add(connection);
-        return displaced.map(other ->
-                new Closing<>(other, BrokerOverloadLimit.CONNECTIONS, full + "; closed one to let " + tenant + " in"));
+        return displaced.map(other -> new Closing<>(other, limit, full + "; closed one to let " + tenant + " in"));
     }
 
     private Optional<C> newestOfMajority(Tenant newcomer) {
@@ -245,6 +253,7 @@ public final class ConnectionLimitTracker<C> {
                     || brokers.remove(connection)
                     || proxied.remove(connection);
         }
+        clientCount = clients.size();
         countByAddress.computeIfPresent(client.address(), (address, count) -> count == 1 ? null : count - 1);
         byTenant.get(client.tenant()).remove(connection);
         byTenant.remove(client.tenant(), Set.of());

@@ -13,6 +13,9 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
     /** A connection that is proxied to another port takes its own descriptor, and both ends of a second connection. */
     static final int PROXIED_DESCRIPTORS = 3;
 
+    /** The estimated heap of an idle connection with TLS. */
+    public static final int CLIENT_BYTES = 14 << 10;
+
     private static final int RESERVE_MIN = 32;
     private static final int HTTP_MIN = 16;
     private static final int HTTP_MAX = 128;
@@ -20,6 +23,10 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
     private static final int NEW_MAX = 4_096;
     private static final int HEAP_BYTES_PER_CLIENT = 64 << 10;
     private static final int HEAP_BYTES_PER_NEW = 256 << 10;
+
+    static long clientsOfHeap(long heapBytes) {
+        return heapBytes / HEAP_BYTES_PER_CLIENT;
+    }
 
     /** Returns the limit on connections that claim to be from a broker but have no certificate. */
     int unverifiedMax() {
@@ -43,8 +50,7 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
         int http = Math.clamp(socketsMax / 32, HTTP_MIN, HTTP_MAX);
         int descriptors = Math.clamp(socketsMax - http, 0, Integer.MAX_VALUE);
         int reserve = Math.clamp(descriptors / 8, RESERVE_MIN, NEW_MAX);
-        long wanted =
-                configuredMax == ConnectionLimitsConfig.UNLIMITED ? heapBytes / HEAP_BYTES_PER_CLIENT : configuredMax;
+        long wanted = configuredMax == ConnectionLimitsConfig.UNLIMITED ? clientsOfHeap(heapBytes) : configuredMax;
         return new ConnectionLimits(
                 descriptors,
                 reserve,

@@ -6,24 +6,23 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the heap memory used by all groups that a broker coordinates. Thread-safe. */
 public final class GroupCoordinatorMemoryBudget {
-    private static final int HEAP_PARTS = 8;
+
     /** Existing groups must keep working when a full broker takes over those of another. */
     private static final int GROWTH_FACTOR = 2;
 
     private final long bytesMax;
+    private final HeapAccount heap;
     private final AtomicLong bytes = new AtomicLong();
     private final LimitRejectionCounter refusals = new LimitRejectionCounter();
 
-    public GroupCoordinatorMemoryBudget(long bytesMax) {
+    public GroupCoordinatorMemoryBudget(long bytesMax, HeapAccount heap) {
         this.bytesMax = bytesMax;
+        this.heap = heap;
+        heap.count(bytes::get);
     }
 
     public static GroupCoordinatorMemoryBudget unlimited() {
-        return new GroupCoordinatorMemoryBudget(Long.MAX_VALUE);
-    }
-
-    public static long bytesOfHeap(long heapBytes) {
-        return heapBytes / HEAP_PARTS;
+        return new GroupCoordinatorMemoryBudget(Long.MAX_VALUE, HeapAccount.NONE);
     }
 
     public long bytes() {
@@ -44,17 +43,17 @@ public final class GroupCoordinatorMemoryBudget {
     }
 
     public boolean takesNewGroups() {
-        return bytes() < bytesMax;
+        return bytes() < bytesMax && heap.takesNewState();
     }
 
     public boolean letsGroupsGrow() {
-        return bytes() / GROWTH_FACTOR < bytesMax;
+        return bytes() / GROWTH_FACTOR < bytesMax && heap.takesNewSessions();
     }
 
     /** Counts a refusal, and returns its failure. */
     public Failure refuse(String groupId) {
         return refusals.refuse(
-                BrokerOverloadLimit.GROUP_STATE,
+                bytes() < bytesMax ? BrokerOverloadLimit.HEAP : BrokerOverloadLimit.GROUP_STATE,
                 "the groups at this broker take " + bytes() + " bytes, so group '" + ClientUsageKey.shortened(groupId)
                         + "' cannot be created or grow; delete unused groups, or lower offsets.retention.minutes");
     }

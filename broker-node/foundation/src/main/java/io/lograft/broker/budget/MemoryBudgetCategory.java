@@ -1,78 +1,67 @@
 package io.lograft.broker.budget;
 
-/**
- * The kinds of broker memory that clients can fill, each with its budget. The budgets fit in the JVM's memory even if
- * all are full at once. The heap and the off-heap network buffers are budgeted as two areas of equal size, because the
- * JVM allows as much direct memory as heap.
- *
- * <p>Each category has a size for the smallest supported heap, plus a percentage of any heap beyond that. In the
- * smallest heap, most of the memory goes to the categories that must hold the largest request or batch.
- */
+/** The uses of a broker's memory that have a limit. {@link MemoryPlan} has their sizes. */
 public enum MemoryBudgetCategory {
-    /** One user's share takes a decompressed batch of 64 MiB. */
-    READING(Area.HEAP, 92, 10),
-    /** One user's share takes the 24 MiB of requests that a quota may hold back and then release at once. */
-    QUEUED_REQUESTS(Area.HEAP, 36, 8),
-    OPEN_CALLS(Area.HEAP, 12, 5),
-    KAFKA_REQUESTS(Area.HEAP, 52, 12),
-    PRODUCE_APPENDED(Area.HEAP, 10, 4),
-    PRODUCE_WAITING(Area.HEAP, 16, 10),
-    LOG_TAILS(Area.HEAP, 4, 11),
-    /** The smallest heap has nothing left for them, so there queues take their minimum from the broker's own part. */
-    QUEUES(Area.HEAP, 0, 9),
-    /** Like queues, mirrors and the two uses of remote storage have a minimum outside this table. */
-    REMOTE_CACHE(Area.HEAP, 0, 5),
-    REMOTE_UPLOADS(Area.HEAP, 0, 5),
-    MIRRORS(Area.HEAP, 0, 4),
-    /** The parsed schemas of topics with validation. They have a minimum outside this table too. */
-    PARSED_SCHEMAS(Area.HEAP, 0, 3),
+    COMPACTION(Kind.FEATURE),
+    QUEUES(Kind.FEATURE),
+    MIRRORS(Kind.FEATURE),
+    PARSED_SCHEMAS(Kind.FEATURE),
+    REMOTE_UPLOADS(Kind.FEATURE),
+    REMOTE_CACHE(Kind.FEATURE),
+    /** What the cache of remote storage has for manifests, pages and indexes, in addition to an eighth of itself. */
+    REMOTE_INDEXES(Kind.FEATURE),
 
-    HTTP_RESPONSES(Area.HEAP, 2, 1),
+    GROUPS(Kind.STATE),
+    PRODUCERS(Kind.STATE),
+    TRANSACTIONAL_IDS(Kind.STATE),
+    CONNECTIONS(Kind.STATE),
+    PUBLISH_STREAMS(Kind.STATE),
+    SUBSCRIBE_STREAMS(Kind.STATE),
+    /** The manifests of the tiered partitions that the broker leads. They are counted, but cannot be refused. */
+    REMOTE_MANIFESTS(Kind.STATE),
 
-    /** One user's share takes a record of 64 MiB. */
-    RESPONSES(Area.BUFFERS, 90, 15),
-    ORDINARY_REQUESTS(Area.BUFFERS, 40, 17),
-    /**
-     * Memory for the bytes that streams on high-latency links may receive beyond their initial flow-control windows.
-     */
-    GROWN_WINDOWS(Area.BUFFERS, 0, 8),
-    /** One user's share takes a gRPC request of 16 MiB. */
-    LARGE_REQUESTS(Area.BUFFERS, 24, 8),
-    LARGE_FRAMES(Area.BUFFERS, 4, 5),
-    KAFKA_FETCHES(Area.BUFFERS, 26, 15),
-    /** The batches that consumers have read from files lately. It has a minimum outside this table. */
-    READ_CACHE(Area.BUFFERS, 0, 5),
-    FETCHES_OF_BROKERS(Area.BUFFERS, 12, 6),
-    RELAYED_RESPONSES(Area.BUFFERS, 12, 6),
-    UNVERIFIED_BROKERS(Area.BUFFERS, 32, 8);
+    READING(Kind.REQUESTS),
+    QUEUED_REQUESTS(Kind.REQUESTS),
+    OPEN_CALLS(Kind.REQUESTS),
+    KAFKA_REQUESTS(Kind.REQUESTS),
+    PRODUCE_APPENDED(Kind.REQUESTS),
+    PRODUCE_WAITING(Kind.REQUESTS),
+    LOG_TAILS(Kind.REQUESTS),
+    REST_BODIES(Kind.REQUESTS),
+    REGISTRY_BODIES(Kind.REQUESTS),
+    HTTP_RESPONSES(Kind.REQUESTS),
 
-    static final long SMALLEST_HEAP_BYTES = 256 << 20;
+    RESPONSES(Kind.BUFFERS),
+    ORDINARY_REQUESTS(Kind.BUFFERS),
+    LARGE_REQUESTS(Kind.BUFFERS),
+    /** What streams on high-latency links may receive beyond their initial flow-control windows. */
+    GROWN_WINDOWS(Kind.BUFFERS),
+    LARGE_FRAMES(Kind.BUFFERS),
+    KAFKA_FETCHES(Kind.BUFFERS),
+    READ_CACHE(Kind.BUFFERS),
+    FETCHES_OF_BROKERS(Kind.BUFFERS),
+    RELAYED_RESPONSES(Kind.BUFFERS),
+    UNVERIFIED_BROKERS(Kind.BUFFERS);
 
-    enum Area {
-        HEAP,
+    /** How the memory of a category is kept within the JVM's. */
+    public enum Kind {
+        /** The caches and buffers of a feature. Their whole size is set aside while the feature is in use. */
+        FEATURE,
+        /** What stays for long. It counts against the {@link HeapBudget}, and must leave room for requests. */
+        STATE,
+        /** What is released within seconds. It counts against the {@link HeapBudget}. */
+        REQUESTS,
+        /** Network buffers outside the heap. The JVM allows as much of them as heap, and their limits fit that. */
         BUFFERS
     }
 
-    private final Area area;
-    private final int mibInSmallest;
-    private final int percentOfRest;
+    private final Kind kind;
 
-    MemoryBudgetCategory(Area area, int mibInSmallest, int percentOfRest) {
-        this.area = area;
-        this.mibInSmallest = mibInSmallest;
-        this.percentOfRest = percentOfRest;
+    MemoryBudgetCategory(Kind kind) {
+        this.kind = kind;
     }
 
-    Area area() {
-        return area;
-    }
-
-    public long bytesOf(long heapBytes) {
-        long first = Math.min(heapBytes, SMALLEST_HEAP_BYTES);
-        return first * mibInSmallest / (SMALLEST_HEAP_BYTES >> 20) + (heapBytes - first) / 100 * percentOfRest;
-    }
-
-    public long bytesOfThisProcess() {
-        return bytesOf(Runtime.getRuntime().maxMemory());
+    public Kind kind() {
+        return kind;
     }
 }

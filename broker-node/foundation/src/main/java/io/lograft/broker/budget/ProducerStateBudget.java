@@ -28,10 +28,11 @@ import java.util.function.ToLongFunction;
  */
 public final class ProducerStateBudget {
     /** A budget that counts nothing, for logs outside a broker. */
-    public static final ProducerStateBudget UNLIMITED = new ProducerStateBudget(Integer.MAX_VALUE, Duration.ZERO, 0);
+    public static final ProducerStateBudget UNLIMITED =
+            new ProducerStateBudget(Integer.MAX_VALUE, Duration.ZERO, 0, HeapAccount.NONE);
 
-    /** A state takes 260 to 560 bytes, so a full budget is an eighth to about a quarter of the heap. */
-    private static final int HEAP_BYTES_PER_STATE = 2 << 10;
+    /** A state takes 260 to 560 bytes, depending on its batches. This is the estimate for one with two. */
+    public static final int STATE_BYTES = 360;
 
     /** With more names than this allows, a broker may not be able to start. */
     private static final int HEAP_BYTES_PER_NAME_MIN = 800;
@@ -61,6 +62,7 @@ public final class ProducerStateBudget {
     private final int statesMax;
     private final double namesMax;
     private final long idleMsMin;
+    private final HeapAccount heap;
     private final LimitRejectionCounter refusals = new LimitRejectionCounter();
     private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
     private final AtomicLong states = new AtomicLong();
@@ -73,14 +75,12 @@ public final class ProducerStateBudget {
     private long admittedSinceMs;
 
     /** {@code idleMin} is for how long a producer may retry a batch. */
-    public ProducerStateBudget(int statesMax, Duration idleMin, long heapBytes) {
+    public ProducerStateBudget(int statesMax, Duration idleMin, long heapBytes, HeapAccount heap) {
         this.namesMax = Math.max(statesMax * KEPT_UP_TO, (double) heapBytes / HEAP_BYTES_PER_NAME_MIN);
         this.statesMax = statesMax;
         this.idleMsMin = idleMin.toMillis();
-    }
-
-    public static int statesOfHeap(long heapBytes) {
-        return Math.clamp(heapBytes / HEAP_BYTES_PER_STATE, 1, Integer.MAX_VALUE);
+        this.heap = heap;
+        heap.count(() -> states.get() * STATE_BYTES);
     }
 
     public int statesMax() {
@@ -101,7 +101,9 @@ public final class ProducerStateBudget {
 
     /** Returns how long an idle producer is retained now. That is {@code expiryMs}, shortened as the budget fills. */
     public long idleMsMax(long expiryMs) {
-        double pressure = ((double) states() / statesMax - SHORTENING_FROM) / (SHORTEST_FROM - SHORTENING_FROM);
+        // Producers that fill the heap must make room as they do at their own limit.
+        double fullness = heap.isStateFull() ? 1 : (double) states() / statesMax;
+        double pressure = (fullness - SHORTENING_FROM) / (SHORTEST_FROM - SHORTENING_FROM);
         if (pressure <= 0 || expiryMs <= idleMsMin) {
             return expiryMs;
         }
@@ -113,12 +115,13 @@ public final class ProducerStateBudget {
         // A follower can refuse no producer, so its states alone must not lock clients out.
         long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
         long end = (long) (statesMax * (stateRetention == StateRetention.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));
-        if (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs)) {
+        boolean hasHeap = heap.takesNewState();
+        if (hasHeap && (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs))) {
             return Optional.empty();
         }
         refusingUntilMs = nowMs + REFUSAL_REPORTED_MS;
         return Optional.of(refusals.refuse(
-                BrokerOverloadLimit.PRODUCER_STATES,
+                hasHeap ? BrokerOverloadLimit.PRODUCER_STATES : BrokerOverloadLimit.HEAP,
                 "this broker has " + states() + " producer states, and takes no new producer of " + tenant
                         + " (client id '" + ClientUsageKey.shortened(clientId)
                         + "') until some expire; reuse producers instead of creating new ones"));
@@ -126,7 +129,7 @@ public final class ProducerStateBudget {
 
     /** Returns true if the budget is full, and has refused a producer within the last minute. */
     public boolean isRefusing(long nowMs) {
-        return nowMs < refusingUntilMs && states() >= statesMax;
+        return nowMs < refusingUntilMs && (states() >= statesMax || !heap.takesNewState());
     }
 
     private synchronized boolean takeFromReserve(Tenant tenant, long free, long nowMs) {

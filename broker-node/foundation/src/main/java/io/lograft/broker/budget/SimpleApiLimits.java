@@ -5,8 +5,9 @@ package io.lograft.broker.budget;
  * clients that use no SDK.
  */
 public record SimpleApiLimits(int publishStreams, int subscribeStreams, int publishCalls, int fetchCalls) {
-    public static SimpleApiLimits ofHeap(long heapBytes) {
-        int moreMib = Math.clamp((heapBytes - MemoryBudgetCategory.SMALLEST_HEAP_BYTES) >> 20, 0, 1 << 20);
-        return new SimpleApiLimits(256 + 8 * moreMib, 256 + 3 * moreMib, 1_000 + 4 * moreMib, 64 + moreMib);
-    }
+    /** The estimated heap of an idle publisher's stream, without its connection and its call. */
+    public static final int PUBLISH_STREAM_BYTES = 16 << 10;
+
+    /** The estimated heap of an idle subscriber's or worker's stream, without its connection and its call. */
+    public static final int SUBSCRIBE_STREAM_BYTES = 40 << 10;
 }

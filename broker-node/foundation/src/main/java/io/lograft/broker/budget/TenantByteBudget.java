@@ -37,16 +37,34 @@ public final class TenantByteBudget {
     }
 
     private final long size;
+    private final HeapAccount heap;
 
     // These, and the fields of holders and claims, are guarded by this object's monitor.
     private final Map<Tenant, Holder> holders = new HashMap<>();
     /** The holders that have waiters, in the order of their turns. */
     private final List<Holder> turns = new ArrayList<>();
 
-    private long held;
+    /** The heap budget reads this without the monitor. */
+    private volatile long held;
 
     public TenantByteBudget(long size) {
+        this(size, HeapAccount.NONE);
+    }
+
+    /** Creates a budget whose requests also wait while the heap has no room for them. */
+    public TenantByteBudget(long size, HeapAccount heap) {
         this.size = size;
+        this.heap = heap;
+        heap.count(() -> held);
+        heap.retryWaitersWith(this::retryWaiters);
+    }
+
+    private void retryWaiters() {
+        List<Waiter> granted;
+        synchronized (this) {
+            granted = grant();
+        }
+        notifyGranted(granted);
     }
 
     /** A claim that holds nothing yet. The caller closes it. */
@@ -56,6 +74,10 @@ public final class TenantByteBudget {
 
     synchronized int tenantCount() {
         return holders.size();
+    }
+
+    private synchronized void addHeld(long bytes) {
+        held += bytes;
     }
 
     private long counted(long bytes) {
@@ -68,7 +90,8 @@ public final class TenantByteBudget {
 
     private boolean allows(Holder holder, long bytes) {
         long free = size - held - bytes;
-        return holdsLittle(holder) ? free >= 0 : TenantFairSharePool.isWithinShare(holder.held + bytes, free);
+        boolean fits = holdsLittle(holder) ? free >= 0 : TenantFairSharePool.isWithinShare(holder.held + bytes, free);
+        return fits && heap.hasRoom(bytes, holder.held);
     }
 
     private boolean isTurnKept() {
@@ -185,7 +208,7 @@ public final class TenantByteBudget {
         private void add(long bytes) {
             amount += bytes;
             holder.held += bytes;
-            held += bytes;
+            addHeld(bytes);
         }
 
         private List<Waiter> moveTo(Tenant tenant) {

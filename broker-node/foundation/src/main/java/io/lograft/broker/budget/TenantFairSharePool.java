@@ -24,16 +24,28 @@ public final class TenantFairSharePool {
     }
 
     private final long size;
+    private final HeapAccount heap;
     private final AtomicLong held = new AtomicLong();
     private final Map<Tenant, Account> accounts = new ConcurrentHashMap<>();
 
+    /** Creates a pool of slots, or of bytes outside the heap. */
     public TenantFairSharePool(long size) {
+        this(size, HeapAccount.NONE);
+    }
+
+    TenantFairSharePool(long size, HeapAccount heap) {
         this.size = size;
+        this.heap = heap;
+        heap.count(held::get);
     }
 
     /** Creates the smallest pool in which a single tenant can get this share. */
     public static TenantFairSharePool withShare(long share) {
-        return new TenantFairSharePool(share + Math.ceilDiv(share, HELD_PER_FREE));
+        return new TenantFairSharePool(sizeForShare(share));
+    }
+
+    static long sizeForShare(long share) {
+        return share + Math.ceilDiv(share, HELD_PER_FREE);
     }
 
     /** Returns the share of a tenant that has the pool to itself. */
@@ -78,8 +90,8 @@ public final class TenantFairSharePool {
         accounts.computeIfPresent(tenant, (same, account) -> --account.leases == 0 ? null : account);
     }
 
-    private boolean allows(long ofTenant, long ofAll) {
-        return isWithinShare(ofTenant, size - ofAll);
+    private boolean allows(long ofTenant, long more) {
+        return isWithinShare(ofTenant + more, size - held.get() - more) && heap.hasRoom(more, ofTenant);
     }
 
     /**
@@ -133,7 +145,7 @@ public final class TenantFairSharePool {
          */
         public boolean hasRoom(long more) {
             Account own = account;
-            return own == null || allows(own.held.get() + more, held.get() + more);
+            return own == null || allows(own.held.get(), more);
         }
 
         /** Returns the total of all the tenant's leases. Takes no lock. */

@@ -8,12 +8,17 @@ public final class FifoByteBudget {
 
     private final long bytesMax;
 
-    // Guarded by this object's monitor.
-    private long takenBytes;
+    // Changed only under this object's monitor.
+    private volatile long takenBytes;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
     public FifoByteBudget(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /** Returns the bytes that are reserved now. Takes no lock. */
+    public long takenBytes() {
+        return takenBytes;
     }
 
     /** Reserves the bytes if they fit and no request is waiting. */

@@ -42,12 +42,6 @@ public final class HttpRouter {
         return this;
     }
 
-    /** Raises the limit of a request's body. */
-    public HttpRouter takingBodiesUpTo(int bytesMax) {
-        bodies = new HttpBodyMemoryBudget(bytesMax);
-        return this;
-    }
-
     /** Raises the size limit of request bodies, and charges large ones to this pool. */
     public HttpRouter takingBodiesUpTo(int bytesMax, TenantFairSharePool largeBytes) {
         bodies = new HttpBodyMemoryBudget(bytesMax, largeBytes);

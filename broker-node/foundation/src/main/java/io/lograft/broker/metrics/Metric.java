@@ -648,6 +648,17 @@ public enum Metric {
             Type.GAUGE,
             "lograft_coordinated_groups_limit_bytes",
             "The value of `max.group.state.bytes`."),
+    HEAP_BUDGET_BYTES(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_heap_budget_bytes",
+            "The estimated heap of each kind of state and of requests.",
+            "use"),
+    HEAP_BUDGET_LIMIT(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_heap_budget_limit_bytes",
+            "The heap that state and requests may take together."),
     LIMIT_REFUSALS(
             Section.LIMITS,
             Type.COUNTER,

@@ -8,6 +8,7 @@ import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.ConnectionRateLimiter;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter;
 import io.lograft.client.transport.Http2Tuning;
@@ -55,8 +56,8 @@ public final class ConnectionAdmission {
     private final ConnectionRateLimiter rateLimiter;
     private final Http2WindowMemoryBudget windows = new Http2WindowMemoryBudget();
     /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
-    private final Semaphore largeFrames =
-            new Semaphore((int) (MemoryBudgetCategory.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
+    private final Semaphore largeFrames = new Semaphore(
+            (int) (MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.LARGE_FRAMES) / Http2Tuning.FRAME_BYTES_MAX));
 
     private final UnverifiedBrokerMemoryLimiter<ConnectionPermit> unverified;
     private final Map<List<SocketAddress>, ConnectionPermit> grpcPermits = new ConcurrentHashMap<>();
@@ -80,7 +81,8 @@ public final class ConnectionAdmission {
         this.authenticationTimeout = authenticationTimeout;
         this.rateLimiter = new ConnectionRateLimiter(config.perSecondMax());
         this.unverified = new UnverifiedBrokerMemoryLimiter<>(budgets.unverifiedBytesMax());
-        this.table = new ConnectionLimitTracker<>(config, limits);
+        this.table =
+                new ConnectionLimitTracker<>(config, limits, budgets.heap().account(MemoryBudgetCategory.CONNECTIONS));
     }
 
     /** Creates an instance with the default settings, and no limit on open files. */
@@ -88,7 +90,7 @@ public final class ConnectionAdmission {
         return new ConnectionAdmission(
                 ConnectionLimitsConfig.DEFAULT,
                 ConnectionLimits.of(
-                        Integer.MAX_VALUE, Runtime.getRuntime().maxMemory(), ConnectionLimitsConfig.UNLIMITED),
+                        Integer.MAX_VALUE, MemoryPlan.ofThisProcess().heapBytes(), ConnectionLimitsConfig.UNLIMITED),
                 BrokerResourcePools.ofThisProcess(),
                 Optional.empty());
     }

@@ -69,7 +69,8 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
     public GrpcCallMemoryLimiter(ConnectionAdmission admission) {
         this.admission = admission;
         this.budgets = admission.budgets();
-        this.fetchesOfBrokers = new TenantFairSharePool(MemoryBudgetCategory.FETCHES_OF_BROKERS.bytesOfThisProcess());
+        this.fetchesOfBrokers =
+                new TenantFairSharePool(budgets.heap().plan().bytes(MemoryBudgetCategory.FETCHES_OF_BROKERS));
     }
 
     /** The permit of a call's connection; empty if the server has no budgets. */

@@ -1,6 +1,7 @@
 package io.lograft.broker.transport;
 
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.transport.Http2WindowTuner;
@@ -16,7 +17,7 @@ final class Http2WindowMemoryBudget {
     private static final Tenant RELAYS = new Tenant("relayed streams");
 
     private final TenantFairSharePool pool =
-            new TenantFairSharePool(MemoryBudgetCategory.GROWN_WINDOWS.bytesOfThisProcess());
+            new TenantFairSharePool(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.GROWN_WINDOWS));
 
     /** Returns the account for one connection's requests. Its tenant is looked up when a window first grows. */
     Http2WindowTuner.Memory ofConnection(Supplier<Tenant> tenant) {

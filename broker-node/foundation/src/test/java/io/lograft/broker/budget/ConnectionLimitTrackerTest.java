@@ -16,7 +16,8 @@ final class ConnectionLimitTrackerTest {
     private static final String THERE = "10.0.0.2";
     private static final ConnectionLimits ROOM = new ConnectionLimits(100, 40, 10, 50, 20);
 
-    private ConnectionLimitTracker<String> table = new ConnectionLimitTracker<>(ConnectionLimitsConfig.DEFAULT, ROOM);
+    private ConnectionLimitTracker<String> table =
+            new ConnectionLimitTracker<>(ConnectionLimitsConfig.DEFAULT, ROOM, HeapAccount.NONE);
 
     private Optional<Closing<String>> join(String connection, String address, String user) {
         table.arrive(connection, address);
@@ -31,7 +32,9 @@ final class ConnectionLimitTrackerTest {
 
     private void limitAddresses(int max, Map<String, Integer> overrides) {
         table = new ConnectionLimitTracker<>(
-                new ConnectionLimitsConfig(10, max, overrides, 1, Duration.ZERO, Duration.ZERO), ROOM);
+                new ConnectionLimitsConfig(10, max, overrides, 1, Duration.ZERO, Duration.ZERO),
+                ROOM,
+                HeapAccount.NONE);
     }
 
     @Test
@@ -171,7 +174,9 @@ final class ConnectionLimitTrackerTest {
     @Test
     void serializersDisplaceNeitherProbesNorEachOther() {
         table = new ConnectionLimitTracker<>(
-                ConnectionLimitsConfig.DEFAULT, ConnectionLimits.of(15_000, 1 << 30, ConnectionLimitsConfig.UNLIMITED));
+                ConnectionLimitsConfig.DEFAULT,
+                ConnectionLimits.of(15_000, 1 << 30, ConnectionLimitsConfig.UNLIMITED),
+                HeapAccount.NONE);
         table.arriveForHttp("probe", HERE);
         for (int i = 0; i < 2_048; i++) {
             assertThat(table.arriveForRegistry("s" + i, HERE)).isEmpty();

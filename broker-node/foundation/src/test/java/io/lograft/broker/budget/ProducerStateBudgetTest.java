@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 final class ProducerStateBudgetTest {
     private static final long DAY_MS = 86_400_000;
-    private final ProducerStateBudget budget = new ProducerStateBudget(1_000, Duration.ofMinutes(10), 2 << 20);
+    private final ProducerStateBudget budget =
+            new ProducerStateBudget(1_000, Duration.ofMinutes(10), 2 << 20, HeapAccount.NONE);
     private final ProducerStateBudget.Account log = budget.open();
 
     @Test

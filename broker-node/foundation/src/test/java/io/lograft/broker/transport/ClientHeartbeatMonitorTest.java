@@ -10,7 +10,9 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.WorkRequest;
@@ -40,7 +42,18 @@ final class ClientHeartbeatMonitorTest {
     void onlyAClientThatBreaksItsPromiseLosesItsConnection() throws Exception {
         TenantFairSharePool ample = new TenantFairSharePool(8 << 20);
         BrokerResourcePools budgets = new BrokerResourcePools(
-                ample, ample, ample, ample, ample, ample, ample, ample, ample, 2 << 20, new LimitRejectionCounter());
+                ample,
+                ample,
+                ample,
+                ample,
+                ample,
+                ample,
+                ample,
+                ample,
+                ample,
+                2 << 20,
+                new LimitRejectionCounter(),
+                new HeapBudget(MemoryPlan.ofHeap(256 << 20)));
         ConnectionAdmission admission = new ConnectionAdmission(
                 ConnectionLimitsConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 10, 10), budgets, Optional.empty());
         grpc = LoopbackGrpc.start(

@@ -22,7 +22,9 @@ import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.GroupServiceGrpc;
@@ -65,7 +67,8 @@ final class ConnectionAdmissionTest {
             new TenantFairSharePool(1),
             new TenantFairSharePool(2 << 20),
             2 << 20,
-            new LimitRejectionCounter());
+            new LimitRejectionCounter(),
+            new HeapBudget(MemoryPlan.ofHeap(256 << 20)));
     private final BlockingQueue<ServerCallStreamObserver<?>> begun = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<ClientCall.Listener<byte[]>> relayed = new LinkedBlockingQueue<>();

@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -19,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ProducerStateLimiterTest {
     private static final long STEADY = 1_000_000;
     private final FaultyFileStore store = new FaultyFileStore();
-    private final ProducerStateBudget budget = new ProducerStateBudget(1_000, Duration.ofSeconds(10), 2_000_000);
+    private final ProducerStateBudget budget =
+            new ProducerStateBudget(1_000, Duration.ofSeconds(10), 2_000_000, HeapAccount.NONE);
     private final LogConfig config = LogConfig.DEFAULTS.withProducerBudget(budget);
     private LogHarness harness;
 

@@ -8,6 +8,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.GrpcCallerContext;
@@ -125,6 +126,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                 BrokerOverloadLimit.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
         this.fetchCalls = new SimpleApiCallExecutor(
                 BrokerOverloadLimit.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
+        publishStreams.countAgainst(
+                budgets.heap().account(MemoryBudgetCategory.PUBLISH_STREAMS), SimpleApiLimits.PUBLISH_STREAM_BYTES);
+        subscribeStreams.countAgainst(
+                budgets.heap().account(MemoryBudgetCategory.SUBSCRIBE_STREAMS), SimpleApiLimits.SUBSCRIBE_STREAM_BYTES);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.lograft.broker.gateway;
 
 import io.grpc.StatusRuntimeException;
 import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
@@ -21,6 +22,7 @@ final class SimpleApiCallExecutor implements AutoCloseable {
     private final TenantFairSharePool slots;
     private final BoundedVirtualThreadExecutor threads;
     private final LimitRejectionCounter refusals;
+    private HeapAccount heap = HeapAccount.NONE;
 
     SimpleApiCallExecutor(
             BrokerOverloadLimit limit, int perTenantMax, LimitRejectionCounter refusals, Consumer<Throwable> fatal) {
@@ -30,8 +32,19 @@ final class SimpleApiCallExecutor implements AutoCloseable {
         this.refusals = refusals;
     }
 
+    /** Counts each running call against the heap budget. To be called before the first call. */
+    void countAgainst(HeapAccount account, int callBytes) {
+        heap = account;
+        account.count(() -> slots.held() * callBytes);
+    }
+
     /** Starts the call, or returns a BUSY error if no slot is free. {@code afterwards} runs in both cases. */
     Optional<StatusRuntimeException> run(Tenant tenant, Runnable call, Runnable afterwards) {
+        if (!heap.takesNewSessions()) {
+            afterwards.run();
+            String why = "this broker has no memory for another stream of " + tenant;
+            return Optional.of(GrpcErrors.exception(refusals.refuse(BrokerOverloadLimit.HEAP, why)));
+        }
         TenantFairSharePool.Lease slot = slots.lease(tenant);
         boolean isTaken = slot.tryTake(1)
                 && threads.tryExecute(() -> {

@@ -12,7 +12,7 @@ import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.client.LograftException;
@@ -57,7 +57,7 @@ class LogServiceApiTest {
     private final LogServiceApi api = new LogServiceApi(
             gateway,
             NoQueues.GATEWAY,
-            SimpleApiLimits.ofHeap(128 << 20),
+            MemoryPlan.ofHeap(128 << 20).simpleApi(),
             budgets,
             new EmbeddedConsumerMemoryBudget(budgets),
             fatal::add);

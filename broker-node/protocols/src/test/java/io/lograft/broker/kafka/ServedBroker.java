@@ -4,6 +4,8 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.SaslMechanisms;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedDirectories;
@@ -150,7 +152,8 @@ public final class ServedBroker implements AutoCloseable {
                         offsetsTopic),
                 new TransactionCoordinatorRuntime.Local(
                         broker.registry(), broker.coordinators(), coordinators, broker.loops(), () -> true),
-                TransactionSettings.DEFAULT);
+                TransactionSettings.DEFAULT,
+                TransactionalIdMemoryBudget.unlimited());
         AtomicLong producerIds = new AtomicLong();
         EffectiveSettingResolver settings =
                 new EffectiveSettingResolver(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
@@ -200,7 +203,10 @@ public final class ServedBroker implements AutoCloseable {
         return new KafkaRequestDispatcher(
                 handlers,
                 new KafkaChannelInitializer(
-                        memoryBytes, new SaslMechanisms(TestAccess.logins(mode, metadata::image)), Optional.empty()),
+                        memoryBytes,
+                        HeapAccount.NONE,
+                        new SaslMechanisms(TestAccess.logins(mode, metadata::image)),
+                        Optional.empty()),
                 partitions -> leaderWaits.whenReady(partitions));
     }
 

@@ -176,6 +176,11 @@ public final class RemoteLogStateMachine {
         }
     }
 
+    /** Returns the number of entries of the manifest that is in memory. */
+    public int manifestEntryCount() {
+        return entries().size();
+    }
+
     private List<RemoteObject> entries() {
         return manifest.map(RemoteManifest::entries).orElse(List.of());
     }

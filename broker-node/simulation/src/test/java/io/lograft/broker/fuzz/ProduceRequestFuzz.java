@@ -5,6 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.api.produce.ProduceBacklogLimiter;
 import io.lograft.broker.api.produce.ProduceServiceApi;
+import io.lograft.broker.budget.HeapBudget;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.proto.v1.ProduceBatch;
@@ -28,7 +30,9 @@ public final class ProduceRequestFuzz {
                                         broker.registry(), new NothingElse(), broker.loops()),
                                 new NothingElse(),
                                 LIMITS,
-                                new ProduceBacklogLimiter(LIMITS.inFlightBytesMax(), 64 * LIMITS.inFlightBytesMax())),
+                                new ProduceBacklogLimiter(
+                                        LIMITS.inFlightBytesMax(),
+                                        new HeapBudget(MemoryPlan.ofHeap(64 * LIMITS.inFlightBytesMax())))),
                         () -> CompletableFuture.completedFuture(1L));
                 new FuzzedService(service.bindService(), broker::settle).call(input, ProduceRequestFuzz::repair);
             }

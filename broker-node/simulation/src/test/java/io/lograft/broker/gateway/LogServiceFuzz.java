@@ -2,7 +2,7 @@ package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
@@ -43,7 +43,7 @@ public final class LogServiceFuzz {
             try (LogServiceApi service = new LogServiceApi(
                     new EverythingGoes(),
                     NoQueues.GATEWAY,
-                    SimpleApiLimits.ofHeap(128 << 20),
+                    MemoryPlan.ofHeap(128 << 20).simpleApi(),
                     BUDGETS,
                     READING,
                     broken::add)) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumConfig;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param rest the listener for records and queues over plain HTTP
  * @param operations rack, logging and console
  * @param security authentication and authorization
+ * @param heap the plan for the memory, and the parent of all budgets in the heap
  */
 public record BrokerConfig(
         BrokerId brokerId,
@@ -39,7 +41,8 @@ public record BrokerConfig(
         Optional<HostPort> rest,
         SimpleApiLimits simpleApi,
         OperationsConfig operations,
-        SecurityConfig security) {
+        SecurityConfig security,
+        HeapBudget heap) {
 
     /** Returns true if the configuration lists this broker as a voter. */
     public boolean isVoter() {

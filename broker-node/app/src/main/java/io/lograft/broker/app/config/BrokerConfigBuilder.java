@@ -1,10 +1,15 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.HeapBudget;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.controller.PreferredLeaderSettings;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMigrationPolicy;
@@ -27,6 +32,7 @@ import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -52,10 +58,47 @@ final class BrokerConfigBuilder {
 
     private final BrokerConfigValues values;
     private final boolean isPlaintextMeant;
+    private final HeapBudget heap;
 
-    BrokerConfigBuilder(BrokerConfigValues values, boolean isPlaintextMeant) {
+    BrokerConfigBuilder(BrokerConfigValues values, boolean isPlaintextMeant) throws ConfigException {
         this.values = values;
         this.isPlaintextMeant = isPlaintextMeant;
+        this.heap = new HeapBudget(memoryPlan(values));
+    }
+
+    private static MemoryPlan memoryPlan(BrokerConfigValues values) throws ConfigException {
+        Optional<Long> remoteCache = values.optional(RemoteStorageSettingTable.REMOTE_CACHE_BYTES);
+        return MemoryPlan.ofThisProcess()
+                .withSetting(MemoryBudgetCategory.COMPACTION, values.optional(RetentionSettingTable.CLEANER_MAP_BYTES))
+                .withSetting(MemoryBudgetCategory.REMOTE_CACHE, remoteCache)
+                // That setting limits all that readers cache.
+                .withSetting(MemoryBudgetCategory.REMOTE_INDEXES, remoteCache.map(given -> 0L))
+                .withSetting(MemoryBudgetCategory.GROUPS, values.optional(GroupSettingTable.STATE_BYTES_MAX))
+                .withSetting(
+                        MemoryBudgetCategory.PRODUCERS,
+                        times(
+                                values.optional(ProducedRecordSettingTable.PRODUCER_STATES_MAX),
+                                ProducerStateBudget.STATE_BYTES))
+                .withSetting(
+                        MemoryBudgetCategory.CONNECTIONS,
+                        times(
+                                values.optional(NetworkSettingTable.CONNECTIONS_MAX)
+                                        .filter(count -> count != ConnectionLimitsConfig.UNLIMITED),
+                                ConnectionLimits.CLIENT_BYTES))
+                .withSetting(
+                        MemoryBudgetCategory.PUBLISH_STREAMS,
+                        times(
+                                values.optional(NetworkSettingTable.PUBLISH_STREAMS_MAX),
+                                SimpleApiLimits.PUBLISH_STREAM_BYTES))
+                .withSetting(
+                        MemoryBudgetCategory.SUBSCRIBE_STREAMS,
+                        times(
+                                values.optional(NetworkSettingTable.SUBSCRIBE_STREAMS_MAX),
+                                SimpleApiLimits.SUBSCRIBE_STREAM_BYTES));
+    }
+
+    private static Optional<Long> times(Optional<Integer> count, long bytesEach) {
+        return count.map(given -> given * bytesEach);
     }
 
     BrokerConfig build() throws ConfigException {
@@ -76,11 +119,12 @@ final class BrokerConfigBuilder {
                 values.value(BrokerConfigKeys.LISTENERS).rest(),
                 simpleApi(),
                 operations(),
-                SecurityConfigParser.read(values, network.kafka(), isPlaintextMeant));
+                SecurityConfigParser.read(values, network.kafka(), isPlaintextMeant),
+                heap);
     }
 
     private SimpleApiLimits simpleApi() throws ConfigException {
-        SimpleApiLimits ofHeap = SimpleApiLimits.ofHeap(Runtime.getRuntime().maxMemory());
+        SimpleApiLimits ofHeap = heap.plan().simpleApi();
         return new SimpleApiLimits(
                 values.optional(NetworkSettingTable.PUBLISH_STREAMS_MAX).orElse(ofHeap.publishStreams()),
                 values.optional(NetworkSettingTable.SUBSCRIBE_STREAMS_MAX).orElse(ofHeap.subscribeStreams()),
@@ -235,14 +279,14 @@ final class BrokerConfigBuilder {
                 segmentBytesMax,
                 Duration.ofMillis(values.millisOrHours(StorageSettingTable.ROLL_MS, StorageSettingTable.ROLL_HOURS)),
                 values.value(StorageSettingTable.INDEX_INTERVAL_BYTES),
-                LogTailCacheConfig.DEFAULTS,
+                LogTailCacheConfig.within(heap),
                 values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY),
                 new ProducerStateBudget(
                         values.optional(ProducedRecordSettingTable.PRODUCER_STATES_MAX)
-                                .orElse(ProducerStateBudget.statesOfHeap(
-                                        Runtime.getRuntime().maxMemory())),
+                                .orElse(heap.plan().producerStatesMax()),
                         values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY_MIN),
-                        Runtime.getRuntime().maxMemory()),
+                        heap.plan().heapBytes(),
+                        heap.account(MemoryBudgetCategory.PRODUCERS)),
                 LogConfig.Timestamps.of(values.value(ProducedRecordSettingTable.TIMESTAMP_TYPE)),
                 cleanup());
         int cores = Runtime.getRuntime().availableProcessors();
@@ -297,7 +341,7 @@ final class BrokerConfigBuilder {
         Optional<Long> bytesPerSecondMax = values.optional(RetentionSettingTable.CLEANER_BYTES_PER_SECOND);
         return new CleanerConfig(
                 values.value(RetentionSettingTable.CLEANER_ENABLED),
-                values.value(RetentionSettingTable.CLEANER_MAP_BYTES),
+                heap.plan().bytes(MemoryBudgetCategory.COMPACTION),
                 values.value(RetentionSettingTable.CLEANER_BUFFER_BYTES),
                 bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,
                 values.value(RetentionSettingTable.CLEANER_BACKOFF));
@@ -349,9 +393,8 @@ final class BrokerConfigBuilder {
                 values.value(GroupSettingTable.OFFSETS_PARTITIONS),
                 values.value(GroupSettingTable.OFFSETS_REPLICATION),
                 values.value(GroupSettingTable.OFFSETS_SEGMENT_BYTES),
-                new GroupCoordinatorMemoryBudget(values.optional(GroupSettingTable.STATE_BYTES_MAX)
-                        .orElse(GroupCoordinatorMemoryBudget.bytesOfHeap(
-                                Runtime.getRuntime().maxMemory()))));
+                new GroupCoordinatorMemoryBudget(
+                        heap.plan().bytes(MemoryBudgetCategory.GROUPS), heap.account(MemoryBudgetCategory.GROUPS)));
     }
 
     private TransactionCoordinatorConfig transactions() throws ConfigException {
@@ -362,7 +405,10 @@ final class BrokerConfigBuilder {
                                 .toMillis()),
                 values.value(TransactionSettingTable.TRANSACTION_STATE_PARTITIONS),
                 values.value(TransactionSettingTable.TRANSACTION_STATE_REPLICATION),
-                values.value(TransactionSettingTable.TRANSACTION_STATE_SEGMENT_BYTES));
+                values.value(TransactionSettingTable.TRANSACTION_STATE_SEGMENT_BYTES),
+                new TransactionalIdMemoryBudget(
+                        heap.plan().bytes(MemoryBudgetCategory.TRANSACTIONAL_IDS),
+                        heap.account(MemoryBudgetCategory.TRANSACTIONAL_IDS)));
     }
 
     /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */

@@ -11,7 +11,6 @@ import java.util.Optional;
  * The broker's configuration of remote (tiered) storage and backups.
  *
  * @param url empty if this broker has no remote storage
- * @param cacheBytes empty to derive it from the heap
  * @param deleteDelay how long the objects of a deleted topic are kept
  * @param backupInterval how often changed offsets are backed up
  * @param tier the default local retention of topics
@@ -20,7 +19,6 @@ import java.util.Optional;
 public record RemoteStorageConfig(
         Optional<String> url,
         S3ConnectionSettings s3,
-        Optional<Long> cacheBytes,
         long uploadBytesPerSecond,
         long downloadBytesPerSecond,
         Duration deleteDelay,
@@ -43,7 +41,6 @@ public record RemoteStorageConfig(
         return new RemoteStorageConfig(
                 url,
                 s3,
-                values.optional(RemoteStorageSettingTable.REMOTE_CACHE_BYTES),
                 values.optional(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(RemoteStorageSettingTable.REMOTE_DELETE_DELAY),

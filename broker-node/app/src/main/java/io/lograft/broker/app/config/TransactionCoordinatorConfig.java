@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.transaction.TransactionSettings;
 
 /**
@@ -10,4 +11,8 @@ import io.lograft.broker.transaction.TransactionSettings;
  * @param segmentBytes its segment size
  */
 public record TransactionCoordinatorConfig(
-        TransactionSettings settings, int partitionCount, int replicationFactor, int segmentBytes) {}
+        TransactionSettings settings,
+        int partitionCount,
+        int replicationFactor,
+        int segmentBytes,
+        TransactionalIdMemoryBudget budget) {}

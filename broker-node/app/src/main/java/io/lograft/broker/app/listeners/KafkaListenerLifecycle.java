@@ -97,7 +97,7 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
         List<BrokerAddress> known = new ArrayList<>();
         service = new KafkaRequestDispatcher(
                 handlers(parts, partitions, coordinators, readers, metrics),
-                security.kafkaConnections(MemoryBudgetCategory.KAFKA_REQUESTS.bytesOfThisProcess()),
+                security.kafkaConnections(config.heap()),
                 partitions.leaderWaits());
         for (KafkaListenerConfig.Listener listener : kafka.listeners()) {
             try {
@@ -122,7 +122,7 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
             EventLoopGroup readers,
             BrokerMetrics metrics) {
         KafkaMetadataView cluster = new KafkaMetadataView(parts.state(), this::addressesOf);
-        long fetchBytes = MemoryBudgetCategory.KAFKA_FETCHES.bytesOfThisProcess();
+        long fetchBytes = config.heap().plan().bytes(MemoryBudgetCategory.KAFKA_FETCHES);
         TopicAdminService topics = parts.topicChanges();
         return new KafkaHandlerTable(cluster, parts.timedTopicCommands(), partitions.limits(), fetchBytes, metrics)
                 .addWrites(partitions.intakes(), partitions.replicas(), partitions.deletions())

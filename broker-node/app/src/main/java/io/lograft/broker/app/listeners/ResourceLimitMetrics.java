@@ -3,16 +3,20 @@ package io.lograft.broker.app.listeners;
 import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.ConnectionLimitTracker.Counts;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.HeapBudget;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.ConnectionAdmission;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
- * Registers the metrics of the broker's resource limits: usage and limit of connections, producer states and group
- * state, and the number of refusals by each limit.
+ * Registers the metrics of the broker's resource limits: usage and limit of connections, producer states, group
+ * state and the heap budget, and the number of refusals by each limit.
  */
 public final class ResourceLimitMetrics {
     private static final Map<String, ToIntFunction<Counts>> KINDS = Map.of(
@@ -24,7 +28,8 @@ public final class ResourceLimitMetrics {
             MicrometerMetrics metrics,
             ConnectionAdmission admission,
             ProducerStateBudget producers,
-            GroupCoordinatorMemoryBudget groups) {
+            GroupCoordinatorMemoryBudget groups,
+            TransactionalIdMemoryBudget transactionalIds) {
         KINDS.forEach((kind, count) ->
                 metrics.register(Metric.CONNECTIONS, kind, () -> count.applyAsInt(admission.counts())));
         metrics.register(Metric.CONNECTIONS_LIMIT, () -> admission.limits().clientsMax());
@@ -32,13 +37,19 @@ public final class ResourceLimitMetrics {
         metrics.register(Metric.PRODUCER_STATES_LIMIT, producers::statesMax);
         metrics.register(Metric.GROUP_STATE_BYTES, groups::bytes);
         metrics.register(Metric.GROUP_STATE_LIMIT, groups::bytesMax);
+        HeapBudget heap = admission.budgets().heap();
+        for (MemoryBudgetCategory use : heap.categories()) {
+            metrics.register(Metric.HEAP_BUDGET_BYTES, use.name().toLowerCase(Locale.ROOT), () -> heap.usedBytes(use));
+        }
+        metrics.register(Metric.HEAP_BUDGET_LIMIT, heap::sharedBytes);
         for (BrokerOverloadLimit limit : BrokerOverloadLimit.values()) {
             metrics.register(
                     Metric.LIMIT_REFUSALS,
                     limit.label(),
                     () -> admission.budgets().refusals().of(limit)
                             + producers.refusals().of(limit)
-                            + groups.refusals().of(limit));
+                            + groups.refusals().of(limit)
+                            + transactionalIds.refusals().of(limit));
         }
     }
 }

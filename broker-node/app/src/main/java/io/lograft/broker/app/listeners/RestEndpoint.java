@@ -4,6 +4,7 @@ import io.lograft.broker.api.access.InProcessGrpcInvoker;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.console.ConsoleAccessPolicy;
@@ -24,9 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestEndpoint.class);
-
-    /** An address may use this part of the heap for large bodies, or room for two of the largest if that is more. */
-    private static final int HEAP_PARTS = 50;
 
     private final BrokerConfig config;
     private final SecurityWiring security;
@@ -58,8 +56,7 @@ public final class RestEndpoint implements AutoCloseable {
                         names::mayRead),
                 services,
                 security.transport().admission().budgets());
-        TenantFairSharePool bodies = TenantFairSharePool.withShare(
-                Math.max(2L * RestApi.BODY_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PARTS));
+        TenantFairSharePool bodies = config.heap().pool(MemoryBudgetCategory.REST_BODIES);
         try {
             port = new HttpListener(
                     security.transport(),

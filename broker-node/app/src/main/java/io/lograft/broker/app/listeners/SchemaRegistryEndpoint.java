@@ -3,6 +3,8 @@ package io.lograft.broker.app.listeners;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
 import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
@@ -38,8 +40,10 @@ public final class SchemaRegistryEndpoint implements AutoCloseable {
             return;
         }
         HostPort listener = config.listener().get();
+        TenantFairSharePool bodies =
+                security.transport().admission().budgets().heap().pool(MemoryBudgetCategory.REGISTRY_BODIES);
         HttpRouter routes =
-                new HttpRouter().otherwise(front).takingBodiesUpTo(SchemaRegistryRestHandler.BODY_BYTES_MAX);
+                new HttpRouter().otherwise(front).takingBodiesUpTo(SchemaRegistryRestHandler.BODY_BYTES_MAX, bodies);
         try {
             port = new HttpListener(
                     security.transport(),

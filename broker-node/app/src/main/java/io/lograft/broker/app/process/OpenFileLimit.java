@@ -5,6 +5,7 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.log.io.OpenFileCache;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public final class OpenFileLimit {
             Optional<Integer> configuredFiles, int clientsMax, int networkThreads) throws ConfigException {
         long sockets = socketsMax(configuredFiles, limit(), networkThreads);
         ConnectionLimits limits =
-                ConnectionLimits.of(sockets, Runtime.getRuntime().maxMemory(), clientsMax);
+                ConnectionLimits.of(sockets, MemoryPlan.ofThisProcess().heapBytes(), clientsMax);
         if (clientsMax != ConnectionLimitsConfig.UNLIMITED && limits.clientsMax() < clientsMax) {
             LOG.warn(
                     "max.connections={} does not fit the limit on open files; clients may have {} connections until you raise ulimit -n",

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.process;
 
+import io.lograft.broker.budget.MemoryPlan;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryManagerMXBean;
 import java.util.Optional;
@@ -15,8 +16,11 @@ public record ThreadPoolSizing(int cores, long heapBytesMax, Optional<Integer> t
     private static final long HEAP_BYTES_PER_THREAD = 64 << 20;
 
     public static ThreadPoolSizing ofThisProcess(Optional<Integer> threadsPerPool) {
-        Runtime runtime = Runtime.getRuntime();
-        return new ThreadPoolSizing(runtime.availableProcessors(), runtime.maxMemory(), threadsPerPool);
+
+        return new ThreadPoolSizing(
+                Runtime.getRuntime().availableProcessors(),
+                MemoryPlan.ofThisProcess().heapBytes(),
+                threadsPerPool);
     }
 
     /** Returns the number of threads in each of the fetch, group and codec pools. */

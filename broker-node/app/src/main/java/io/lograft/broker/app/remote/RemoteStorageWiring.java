@@ -3,6 +3,7 @@ package io.lograft.broker.app.remote;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
 public final class RemoteStorageWiring implements AutoCloseable {
     private static final int UPLOAD_THREADS = 8;
     private static final int DOWNLOAD_THREADS = 32;
-    private static final long CACHE_BYTES_MIN = 16 << 20;
+
     private static final double MS_PER_SECOND = 1000;
 
     private final FailureTrackingObjectStore store;
@@ -77,22 +78,23 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 loop,
                 threads.workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
                 new SecureRandom()::nextLong);
+        MemoryPlan memory = config.heap().plan();
         RemoteLogScheduler.Settings settings = new RemoteLogScheduler.Settings(
-                RemoteLogLimits.withObjectBytes(Math.clamp(
-                        MemoryBudgetCategory.REMOTE_UPLOADS.bytesOfThisProcess() / RemoteUploadQueue.RUNNING_MAX,
-                        4 << 20,
-                        64 << 20)),
+                RemoteLogLimits.withObjectBytes(Math.toIntExact(
+                        memory.bytes(MemoryBudgetCategory.REMOTE_UPLOADS) / RemoteUploadQueue.RUNNING_MAX)),
                 config.remote().uploadBytesPerSecond(),
                 config.remote().deleteDelay().toMillis(),
                 config.storage().log().producerExpiry().toMillis());
         logs = new RemoteLogScheduler(context, settings, partition -> StateMachineInterceptor.none());
+        config.heap()
+                .account(MemoryBudgetCategory.REMOTE_MANIFESTS)
+                .count(() -> logs.manifestEntryCount() * MemoryPlan.MANIFEST_ENTRY_BYTES);
         downloadThrottle = new RemoteTransferRateLimiter(config.remote().downloadBytesPerSecond());
         // Readers have threads of their own, so that neither they nor uploads can starve the other.
         reads = new RemoteLogReader(
                 new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
-                config.remote()
-                        .cacheBytes()
-                        .orElse(Math.max(CACHE_BYTES_MIN, MemoryBudgetCategory.REMOTE_CACHE.bytesOfThisProcess())),
+                memory.bytes(MemoryBudgetCategory.REMOTE_CACHE),
+                memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES),
                 downloadThrottle,
                 loop);
         member.repairs().readBucketBy(reads.repairs()::read);

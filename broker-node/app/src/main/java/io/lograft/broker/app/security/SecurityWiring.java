@@ -22,6 +22,8 @@ import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
+import io.lograft.broker.budget.HeapBudget;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -138,7 +140,7 @@ public final class SecurityWiring implements AutoCloseable {
                 connections,
                 OpenFileLimit.connectionLimits(
                         config.storage().openFilesMax(), connections.clientsMax(), networkThreads),
-                BrokerResourcePools.ofThisProcess(),
+                BrokerResourcePools.of(config.heap()),
                 authorizer.isEnforcing() ? Optional.of(ConnectionAdmission.AUTHENTICATION_TIMEOUT) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
         authenticator = new HttpAuthenticator(config.brokerId(), credentialAuth, certificates);
@@ -254,8 +256,9 @@ public final class SecurityWiring implements AutoCloseable {
                         .findFirst());
     }
 
-    public KafkaChannelInitializer kafkaConnections(long requestBytes) {
-        return new KafkaChannelInitializer(requestBytes, sasl.mechanisms(), tls);
+    public KafkaChannelInitializer kafkaConnections(HeapBudget heap) {
+        MemoryBudgetCategory requests = MemoryBudgetCategory.KAFKA_REQUESTS;
+        return new KafkaChannelInitializer(heap.plan().bytes(requests), heap.account(requests), sasl.mechanisms(), tls);
     }
 
     /** Returns the credentials with which internal SDK clients authenticate as this broker. */

@@ -23,7 +23,6 @@ import java.util.function.BiPredicate;
 
 /** Creates this broker's services for groups, transactions and queues. All protocols share one instance. */
 public final class CoordinatorServices {
-    private static final long QUEUE_BYTES_MIN = 16L << 20;
 
     private final ProducerIdAllocator producerIds;
     private final GroupCoordinatorService groups;
@@ -51,7 +50,8 @@ public final class CoordinatorServices {
                 new TransactionCoordinatorRuntime.Cluster(
                         self, session::image, barrier::pass, parts.peers(), transactionsTopic(parts), offsetsTopic),
                 parts.clients().coordinating(),
-                parts.config().transactions().settings());
+                parts.config().transactions().settings(),
+                parts.config().transactions().budget());
         transactions = new TransactionCoordinatorService(
                 transactionCoordinators, parts.coordinators(), parts.registry(), producerIds, session::image);
         queues = attachQueues(
@@ -63,7 +63,7 @@ public final class CoordinatorServices {
                         partitions.reader(),
                         partitions.offsets(),
                         queueLoops,
-                        Math.max(QUEUE_BYTES_MIN, MemoryBudgetCategory.QUEUES.bytesOfThisProcess())));
+                        parts.config().heap().plan().bytes(MemoryBudgetCategory.QUEUES)));
     }
 
     public ProducerIdAllocator producerIds() {

@@ -27,6 +27,7 @@ import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -187,9 +188,9 @@ public final class GrpcServiceFactory {
         BrokerFencingHistory fencing = new BrokerFencingHistory();
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
-        long heapBytesMax = Runtime.getRuntime().maxMemory();
+        HeapBudget heap = parts.config().heap();
         ProduceBacklogLimiter backlog =
-                new ProduceBacklogLimiter(partitions.limits().inFlightBytesMax(), heapBytesMax);
+                new ProduceBacklogLimiter(partitions.limits().inFlightBytesMax(), heap);
         backlog.startStallChecks(threads.metadata());
         partitions.reader().buffers().reportTo(metrics);
         List<BindableService> services = new ArrayList<>(parts.controller().services());
@@ -206,7 +207,7 @@ public final class GrpcServiceFactory {
                                 partitions.reader(),
                                 parts.metadata(),
                                 metrics,
-                                new FetchSendBufferLimiter(heapBytesMax)),
+                                new FetchSendBufferLimiter(heap.plan().heapBytes())),
                         threads.fetch()),
                 new MetadataServiceApi(
                         state, watches, offsets, new ReplicaLogStateCollector(state.self(), offsets, parts.peers())),

@@ -23,7 +23,6 @@ public final class ProduceAndFetchServices {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
-    private static final long READ_CACHE_BYTES_MIN = 8L << 20;
 
     private final FreshMetadataBarrier barrier;
     private final LocalReplicaDescriber replicas;
@@ -65,7 +64,7 @@ public final class ProduceAndFetchServices {
                 new FetchOffsetValidator(parts.metadata(), barrier),
                 offsets,
                 remote,
-                new FetchBufferPool(READ_CACHE_BYTES_MIN + MemoryBudgetCategory.READ_CACHE.bytesOfThisProcess()));
+                new FetchBufferPool(parts.config().heap().plan().bytes(MemoryBudgetCategory.READ_CACHE)));
         deletions = new RecordDeletionService(state, parts.registry(), parts.metadata(), barrier);
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
 
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.metadata.command.BrokerAddress;
@@ -37,6 +39,23 @@ class ConfigLoaderTest {
         assertThat(load("listeners=grpc://:7400,raft://:7401,http://:7402,rest://:7405")
                         .rest())
                 .contains(new HostPort("", 7405));
+    }
+
+    @Test
+    void aSettingReplacesTheSizeInTheMemoryPlan() throws ConfigException {
+        assertThat(load().storage().maintenance().cleaner().mapBytesMax())
+                .isEqualTo(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.COMPACTION));
+
+        BrokerConfig set = load(
+                "log.cleaner.dedupe.buffer.size=1048576",
+                "remote.storage.cache.bytes=2097152",
+                "max.group.state.bytes=3145728");
+
+        MemoryPlan plan = set.heap().plan();
+        assertThat(set.storage().maintenance().cleaner().mapBytesMax()).isEqualTo(1 << 20);
+        assertThat(plan.bytes(MemoryBudgetCategory.REMOTE_CACHE) + plan.bytes(MemoryBudgetCategory.REMOTE_INDEXES))
+                .isEqualTo(2 << 20);
+        assertThat(set.groups().budget().bytesMax()).isEqualTo(3 << 20);
     }
 
     @Test

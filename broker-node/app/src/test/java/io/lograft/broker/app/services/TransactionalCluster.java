@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -174,7 +175,8 @@ final class TransactionalCluster implements Clock {
                         topic(InternalTopic.TRANSACTIONS),
                         topic(InternalTopic.OFFSETS)),
                 new TransactionCoordinatorRuntime.Local(registry, port, groups, loops, () -> true),
-                TransactionSettings.DEFAULT);
+                TransactionSettings.DEFAULT,
+                TransactionalIdMemoryBudget.unlimited());
         PeerChannels noPeers = new PeerChannels(null, broker -> Optional.empty());
         ReplicaDependencies dependencies = new ReplicaDependencies(
                 new ReplicationServer(() -> "cluster", registry),

@@ -1,5 +1,6 @@
 package io.lograft.broker.transaction.runtime;
 
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.coordinator.CoordinatorCore;
 import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorInbox;
@@ -15,6 +16,7 @@ import io.lograft.broker.transaction.TransactionListFilter;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionStateRecord;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,21 +73,26 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
     private final CoordinatorInbox<TransactionReply> inbox;
     private final Markers markers;
     private final Consumer<TransactionEndReason> endings;
+    private final TransactionalIdMemoryBudget budget;
+    private long countedBytes;
 
     public TransactionCoordinatorCore(
             TransactionShard shard,
             CoordinatorInbox<TransactionReply> inbox,
             Markers markers,
-            Consumer<TransactionEndReason> endings) {
+            Consumer<TransactionEndReason> endings,
+            TransactionalIdMemoryBudget budget) {
         this.shard = shard;
         this.inbox = inbox;
         this.markers = markers;
         this.endings = endings;
+        this.budget = budget;
     }
 
     @Override
     public void replay(CoordinatorRecord record) throws IOException {
         TransactionRecordCodec.decode(record.key(), record.value()).ifPresent(shard::replay);
+        count(shard.sizeBytes());
     }
 
     @Override
@@ -95,7 +102,24 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
 
     @Override
     public void handle(long requestId, TransactionRequest request, CoordinatorEffectCollector<TransactionReply> turn) {
-        decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
+        if (shard.addsId(request) && !budget.takesNewIds()) {
+            Failure refusal = budget.refuse();
+            turn.reply(requestId, KIND.refusal(refusal.code(), refusal.message()));
+        } else {
+            decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
+        }
+    }
+
+    @Override
+    public void dropped() {
+        count(0);
+    }
+
+    private void count(long sizeBytes) {
+        if (sizeBytes != countedBytes) {
+            budget.add(sizeBytes - countedBytes);
+            countedBytes = sizeBytes;
+        }
     }
 
     @Override
@@ -117,6 +141,7 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
             BiConsumer<TransactionShard.Clocks, List<TransactionEffect>> call) {
         List<TransactionEffect> effects = new ArrayList<>();
         call.accept(new TransactionShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
+        count(shard.sizeBytes());
         for (TransactionEffect effect : effects) {
             switch (effect) {
                 case TransactionEffect.Append(TransactionStateRecord record) ->

@@ -1,6 +1,7 @@
 package io.lograft.broker.transaction.runtime;
 
 import io.grpc.BindableService;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
@@ -80,15 +81,17 @@ public final class TransactionCoordinatorRuntime {
      * Creates the coordinators, and connects them to partitions and groups. Call it before the broker has its first
      * replica.
      */
-    public static TransactionCoordinatorRuntime attach(Cluster cluster, Local local, TransactionSettings settings) {
-        TransactionCoordinatorRuntime created = new TransactionCoordinatorRuntime(cluster, local, settings);
+    public static TransactionCoordinatorRuntime attach(
+            Cluster cluster, Local local, TransactionSettings settings, TransactionalIdMemoryBudget budget) {
+        TransactionCoordinatorRuntime created = new TransactionCoordinatorRuntime(cluster, local, settings, budget);
         local.partitions().watch(created.runtime);
         local.port().connect(created::sendToCoordinator);
         local.groups().resolveWith(created::resolvePending);
         return created;
     }
 
-    private TransactionCoordinatorRuntime(Cluster cluster, Local local, TransactionSettings settings) {
+    private TransactionCoordinatorRuntime(
+            Cluster cluster, Local local, TransactionSettings settings, TransactionalIdMemoryBudget budget) {
         this.cluster = cluster;
         EventLoop loop = local.loops().loopFor(0);
         TransactionPeerRequestHandler responses =
@@ -99,16 +102,18 @@ public final class TransactionCoordinatorRuntime {
         runtime = new CoordinatorRuntime<>(
                 TransactionCoordinatorCore.KIND,
                 (partition, inbox) -> new TransactionCoordinatorCore(
-                        new TransactionShard(settings, idBytesMax(), this::incarnationOf), inbox, markers, this::count),
+                        new TransactionShard(
+                                settings,
+                                budget.bytesMaxOfPartition(cluster.topic().partitionCount()),
+                                this::incarnationOf),
+                        inbox,
+                        markers,
+                        this::count,
+                        budget),
                 local.loops(),
                 local.isClockSound(),
                 cluster.image());
         listings = new TransactionLister((search, after) -> runtime.collect(core -> List.of(core.list(search, after))));
-    }
-
-    /** One broker may come to lead all partitions, and their ids must then fit in half of its heap. */
-    private long idBytesMax() {
-        return Runtime.getRuntime().maxMemory() / 2 / cluster.topic().partitionCount();
     }
 
     private Optional<TopicIncarnationLookup.Incarnation> incarnationOf(TopicId id) {

@@ -3,6 +3,7 @@ package io.lograft.broker.group.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -508,7 +509,7 @@ final class CoordinatorShardTest {
 
     @Test
     void aFullBudgetRefusesNewGroupsUntilOneIsDeleted() throws Exception {
-        budget = new GroupCoordinatorMemoryBudget(100);
+        budget = new GroupCoordinatorMemoryBudget(100, HeapAccount.NONE);
         configure(1, true);
         var shard = shard();
         assertThat(untilServed(shard, commit(1))).isInstanceOf(GroupReply.Committed.class);

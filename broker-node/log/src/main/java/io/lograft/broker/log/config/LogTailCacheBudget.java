@@ -1,5 +1,6 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.broker.budget.HeapAccount;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -8,18 +9,25 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class LogTailCacheBudget {
     private final long bytesMax;
+    private final HeapAccount heap;
     private final AtomicLong taken = new AtomicLong();
 
     public LogTailCacheBudget(long bytesMax) {
+        this(bytesMax, HeapAccount.NONE);
+    }
+
+    public LogTailCacheBudget(long bytesMax, HeapAccount heap) {
         if (bytesMax < 0) {
             throw new IllegalArgumentException("tails of " + bytesMax + " bytes");
         }
         this.bytesMax = bytesMax;
+        this.heap = heap;
+        heap.count(taken::get);
     }
 
     /** Reserves bytes; false, and reserves none, if too few are left. */
     public boolean take(long bytes) {
-        if (taken.addAndGet(bytes) <= bytesMax) {
+        if (taken.addAndGet(bytes) <= bytesMax && heap.hasRoomToCache()) {
             return true;
         }
         taken.addAndGet(-bytes);

@@ -1,6 +1,8 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import java.time.Duration;
 
 /**
@@ -15,12 +17,21 @@ public record LogTailCacheConfig(int bytesMax, Duration age, LogTailCacheBudget 
     public static final LogTailCacheConfig DEFAULTS = new LogTailCacheConfig(
             4 << 20,
             Duration.ofSeconds(10),
-            new LogTailCacheBudget(MemoryBudgetCategory.LOG_TAILS.bytesOfThisProcess()));
+            new LogTailCacheBudget(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.LOG_TAILS)));
 
     public LogTailCacheConfig {
         if (bytesMax < 0 || age.isNegative()) {
             throw new IllegalArgumentException(
                     "tail bytes " + bytesMax + ", tail age ms " + age.toMillis() + ": must be 0 or more");
         }
+    }
+
+    /** Returns the default limits, with a budget that counts against this one. */
+    public static LogTailCacheConfig within(HeapBudget heap) {
+        MemoryBudgetCategory tails = MemoryBudgetCategory.LOG_TAILS;
+        return new LogTailCacheConfig(
+                DEFAULTS.bytesMax,
+                DEFAULTS.age,
+                new LogTailCacheBudget(heap.plan().bytes(tails), heap.account(tails)));
     }
 }

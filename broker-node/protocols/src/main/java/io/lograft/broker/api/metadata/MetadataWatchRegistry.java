@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
-import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -23,8 +23,7 @@ import java.util.Set;
  * loop. Subscriptions may be added from any thread.
  */
 public final class MetadataWatchRegistry {
-    private static final long WATCHES_MAX =
-            BrokerResourcePools.watchesOfHeap(Runtime.getRuntime().maxMemory());
+    private static final long WATCHES_MAX = MemoryPlan.ofThisProcess().watchesMax();
 
     private final ClusterState state;
     private final EventLoop loop;

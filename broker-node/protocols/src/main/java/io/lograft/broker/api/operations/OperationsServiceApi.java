@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.host.RepairService;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
@@ -158,7 +159,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .setRefusesProducers(local.refusesProducers().getAsBoolean())
                 .setCoreCount(Runtime.getRuntime().availableProcessors())
                 .setHeapUsedBytes(BrokerProcessInfo.heapUsedBytes())
-                .setHeapMaxBytes(Runtime.getRuntime().maxMemory())
+                .setHeapMaxBytes(MemoryPlan.ofThisProcess().heapBytes())
                 .build();
     }
 

@@ -1,5 +1,7 @@
 package io.lograft.broker.api.produce;
 
+import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.FifoByteBudget;
@@ -38,22 +40,27 @@ public final class ProduceBacklogLimiter {
     }
 
     private final long streamBytesMax;
+    private final HeapAccount heap;
     private final FifoByteBudget mainBudget;
     private final FifoByteBudget smallStreamBudget;
     private final FifoByteBudget queue;
     private final StalledProducePartitionTracker stalled;
 
-    public ProduceBacklogLimiter(long streamBytesMax, long heapBytesMax) {
+    public ProduceBacklogLimiter(long streamBytesMax, HeapBudget budget) {
         // A single stream may fill only half of the budget.
-        long ordinaryBytesMax = MemoryBudgetCategory.PRODUCE_APPENDED.bytesOf(heapBytesMax)
+        long ordinaryBytesMax = budget.plan().bytes(MemoryBudgetCategory.PRODUCE_APPENDED)
                 * MAIN_TO_SMALL_RATIO
                 / (MAIN_TO_SMALL_RATIO + 1);
         this.streamBytesMax = Math.min(streamBytesMax, ordinaryBytesMax / 2);
         this.mainBudget = new FifoByteBudget(2 * this.streamBytesMax);
         this.smallStreamBudget = new FifoByteBudget(2 * this.streamBytesMax / MAIN_TO_SMALL_RATIO);
-        long queueBytesMax = MemoryBudgetCategory.PRODUCE_WAITING.bytesOf(heapBytesMax);
+        long queueBytesMax = budget.plan().bytes(MemoryBudgetCategory.PRODUCE_WAITING);
         this.queue = new FifoByteBudget(queueBytesMax);
         this.stalled = new StalledProducePartitionTracker(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
+        this.heap = budget.account(MemoryBudgetCategory.PRODUCE_APPENDED);
+        heap.count(mainBudget::takenBytes);
+        heap.count(smallStreamBudget::takenBytes);
+        budget.account(MemoryBudgetCategory.PRODUCE_WAITING).count(queue::takenBytes);
     }
 
     /** Starts checking for stalled partitions periodically. The loop must never block on a disk. */
@@ -74,7 +81,9 @@ public final class ProduceBacklogLimiter {
      * Admits, queues or rejects a request. {@code streamBytes} is its stream's in-flight size, including this request.
      */
     void enter(long bytes, long streamBytes, Request request) {
-        if (streamBytes <= SMALL_STREAM_BYTES_MAX && smallStreamBudget.tryTake(bytes)) {
+        if (!heap.hasRoom(bytes, streamBytes - bytes)) {
+            request.refused();
+        } else if (streamBytes <= SMALL_STREAM_BYTES_MAX && smallStreamBudget.tryTake(bytes)) {
             request.admitted(smallStreamBudget);
         } else if (mainBudget.tryTake(bytes)) {
             request.admitted(mainBudget);

@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka.connection;
 
 import io.lograft.broker.access.login.SaslMechanisms;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.transport.BrokerTls;
 import io.netty.channel.Channel;
 import java.util.Optional;
@@ -18,8 +19,9 @@ public final class KafkaChannelInitializer {
     private final SaslMechanisms mechanisms;
     private final Optional<BrokerTls> tls;
 
-    public KafkaChannelInitializer(long memoryBytes, SaslMechanisms mechanisms, Optional<BrokerTls> tls) {
-        this.memory = new KafkaRequestMemoryPool(memoryBytes);
+    public KafkaChannelInitializer(
+            long memoryBytes, HeapAccount heap, SaslMechanisms mechanisms, Optional<BrokerTls> tls) {
+        this.memory = new KafkaRequestMemoryPool(memoryBytes, heap);
         // That is an eighth of the heap.
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 8 * 5);
         this.mechanisms = mechanisms;

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.connection;
 
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantByteBudget;
 import java.util.function.Supplier;
@@ -21,10 +22,10 @@ final class KafkaRequestMemoryPool {
     private final TenantByteBudget ordinary;
     private final TenantByteBudget large;
 
-    KafkaRequestMemoryPool(long bytesMax) {
-        small = new TenantByteBudget(bytesMax / 8);
-        ordinary = new TenantByteBudget(bytesMax / 8 * 3);
-        large = new TenantByteBudget(bytesMax / 2);
+    KafkaRequestMemoryPool(long bytesMax, HeapAccount heap) {
+        small = new TenantByteBudget(bytesMax / 8, heap);
+        ordinary = new TenantByteBudget(bytesMax / 8 * 3, heap);
+        large = new TenantByteBudget(bytesMax / 2, heap);
     }
 
     /** Opens the account of a new connection, whose user changes when it authenticates. The caller closes it. */

@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.api.RecordingClient;
+import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
@@ -41,14 +43,15 @@ final class GrpcProduceStreamHandlerTest {
     private static final int REQUEST_BYTES = 2 * BATCH.size();
 
     private static final int ADMITTED = HEAP_BYTES / 32 / REQUEST_BYTES;
-    private static final int QUEUED = (int) MemoryBudgetCategory.PRODUCE_WAITING.bytesOf(HEAP_BYTES) / REQUEST_BYTES;
+    private static final int QUEUED =
+            (int) MemoryPlan.ofHeap(HEAP_BYTES).bytes(MemoryBudgetCategory.PRODUCE_WAITING) / REQUEST_BYTES;
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final ProduceServiceApi.Environment environment = new ProduceServiceApi.Environment(
             new ProduceBatchDispatcher.Environment(broker.registry(), new NothingElse(), broker.loops()),
             new NothingElse(),
             new ProduceLimits(1 << 16, 1 << 20, 1_000, 1_000),
-            new ProduceBacklogLimiter(1 << 20, HEAP_BYTES));
+            new ProduceBacklogLimiter(1 << 20, new HeapBudget(MemoryPlan.ofHeap(HEAP_BYTES))));
 
     private final Semaphore turn = new Semaphore(0);
 

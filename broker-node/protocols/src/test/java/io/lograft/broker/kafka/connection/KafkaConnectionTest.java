@@ -9,6 +9,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.access.login.SaslMechanisms;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
@@ -45,7 +46,7 @@ final class KafkaConnectionTest {
     private static final int SMALL_SHARE_BYTES = 2_000;
 
     private final List<KafkaRequestContext> begun = new ArrayList<>();
-    private final KafkaRequestMemoryPool memory = new KafkaRequestMemoryPool(8 * SMALL_SHARE_BYTES);
+    private final KafkaRequestMemoryPool memory = new KafkaRequestMemoryPool(8 * SMALL_SHARE_BYTES, HeapAccount.NONE);
 
     private EmbeddedChannel connect() {
         return connect("anybody");
@@ -303,7 +304,8 @@ final class KafkaConnectionTest {
     }
 
     private EmbeddedChannel connectWithPlenty() {
-        KafkaRequestMemoryPool.Frames plenty = new KafkaRequestMemoryPool(1 << 30).open(() -> new Tenant("anybody"));
+        KafkaRequestMemoryPool.Frames plenty =
+                new KafkaRequestMemoryPool(1 << 30, HeapAccount.NONE).open(() -> new Tenant("anybody"));
         KafkaFrameDecoder decoder = new KafkaFrameDecoder(plenty, () -> 1 << 20, () -> false);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
     }

@@ -52,10 +52,20 @@ public final class RemoteLogReader implements FetchBatchSource {
     /** Creates a reader. The rate limiter throttles downloads of records. The loop runs timers, and logs failures. */
     public RemoteLogReader(
             AsyncObjectStore store, long cacheBytes, RemoteTransferRateLimiter rateLimiter, EventLoop loop) {
+        this(store, cacheBytes, 0, rateLimiter, loop);
+    }
+
+    /** Creates a reader that has {@code moreIndexBytes} for manifests, pages and indexes, besides an eighth of its cache. */
+    public RemoteLogReader(
+            AsyncObjectStore store,
+            long cacheBytes,
+            long moreIndexBytes,
+            RemoteTransferRateLimiter rateLimiter,
+            EventLoop loop) {
         this.downloader = new RemoteObjectDownloader(store);
         this.rateLimiter = rateLimiter;
         this.loop = loop;
-        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8);
+        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8 + moreIndexBytes);
         this.outlines = new RemoteBatchPositionCache(cacheBytes / 16);
         this.pieces = new RemoteChunkCache(cacheBytes / 16, RemoteBatchPositionCache.PIECE_BYTES, loop.clock()::nowMs);
         this.chunks = new RemoteChunkCache(cacheBytes - cacheBytes / 4, loop.clock()::nowMs);

@@ -84,6 +84,10 @@ final class RemoteLogRuntime {
         return core.overdueMs(context.loop().clock().nowMs());
     }
 
+    int manifestEntryCount() {
+        return core.manifestEntryCount();
+    }
+
     RemoteUploadStatus state() {
         return new RemoteUploadStatus(overdueMs(), lastFailure);
     }

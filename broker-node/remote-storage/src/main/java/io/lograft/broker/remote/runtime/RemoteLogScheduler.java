@@ -43,6 +43,7 @@ public final class RemoteLogScheduler {
     private long seenIndex = -1;
     private volatile long overdueMs;
     private volatile long sizeBytes;
+    private volatile long manifestEntryCount;
 
     public RemoteLogScheduler(
             RemoteStorageContext context,
@@ -69,6 +70,11 @@ public final class RemoteLogScheduler {
     /** Returns the bytes in remote storage of all partitions that this broker leads. */
     public long sizeBytes() {
         return sizeBytes;
+    }
+
+    /** Returns the entries of the manifests that this broker keeps in memory as a leader. */
+    public long manifestEntryCount() {
+        return manifestEntryCount;
     }
 
     /** Returns the upload state of each partition that this broker leads. */
@@ -99,6 +105,9 @@ public final class RemoteLogScheduler {
                     .sum();
         }
         led.values().forEach(RemoteLogRuntime::tick);
+        manifestEntryCount = led.values().stream()
+                .mapToLong(RemoteLogRuntime::manifestEntryCount)
+                .sum();
         overdueMs = led.values().stream()
                 .mapToLong(RemoteLogRuntime::overdueMs)
                 .max()

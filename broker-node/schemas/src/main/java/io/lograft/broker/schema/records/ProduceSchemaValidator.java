@@ -2,6 +2,7 @@ package io.lograft.broker.schema.records;
 
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
@@ -26,7 +27,7 @@ public final class ProduceSchemaValidator implements ProduceSchemaValidation {
 
     /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
     private final CachingSchemaParser parsed =
-            new CachingSchemaParser(MemoryBudgetCategory.PARSED_SCHEMAS.bytesOfThisProcess());
+            new CachingSchemaParser(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.PARSED_SCHEMAS));
 
     private final SchemaViolationCounter violations = new SchemaViolationCounter();
 

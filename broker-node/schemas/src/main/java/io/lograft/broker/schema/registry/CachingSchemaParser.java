@@ -38,11 +38,11 @@ public final class CachingSchemaParser {
 
     /** Creates a parser with the minimum cache size. */
     public CachingSchemaParser() {
-        this(0);
+        this((long) CHARS_MIN * ParsedSchemaCache.BYTES_PER_CHAR);
     }
 
-    public CachingSchemaParser(long moreBytes) {
-        this.cache = new ParsedSchemaCache(CHARS_MIN + moreBytes / ParsedSchemaCache.BYTES_PER_CHAR);
+    public CachingSchemaParser(long bytesMax) {
+        this.cache = new ParsedSchemaCache(bytesMax / ParsedSchemaCache.BYTES_PER_CHAR);
     }
 
     /** Throws {@link SchemaRegistryException} for an imported schema that cannot be parsed. */

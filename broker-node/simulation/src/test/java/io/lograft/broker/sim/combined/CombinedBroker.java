@@ -10,6 +10,7 @@ import io.lograft.broker.app.OffsetBackupCollector;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.cluster.BrokerProducerIdAllocator;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
@@ -209,7 +210,8 @@ final class CombinedBroker {
                         groupCoordinators,
                         loops,
                         member.clocks()::isTrusted),
-                TransactionSettings.DEFAULT);
+                TransactionSettings.DEFAULT,
+                TransactionalIdMemoryBudget.unlimited());
     }
 
     private BrokerQueueService queueLeaders() {

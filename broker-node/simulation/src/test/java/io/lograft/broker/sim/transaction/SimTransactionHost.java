@@ -3,6 +3,7 @@ package io.lograft.broker.sim.transaction;
 import io.grpc.BindableService;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupCoordinatorSettings;
@@ -84,7 +85,8 @@ public final class SimTransactionHost {
                         groupCoordinators,
                         loops,
                         member.clocks()::isTrusted),
-                TransactionSettings.DEFAULT);
+                TransactionSettings.DEFAULT,
+                TransactionalIdMemoryBudget.unlimited());
         groups = new GroupCoordinatorService(groupCoordinators, groupTopic, this::barrier);
         transactions = new TransactionCoordinatorService(
                 coordinators, groupCoordinators, member.registry(), this::freshProducerId, this::image);
