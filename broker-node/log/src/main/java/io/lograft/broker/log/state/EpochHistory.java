@@ -20,7 +20,7 @@ public final class EpochHistory {
 
     /** Parses the lines of a checkpoint file. Returns empty if they are not ascending pairs of numbers. */
     public static Optional<EpochHistory> parse(List<String> lines) {
-        EpochHistory history = EMPTY;
+        List<EpochStart> starts = new ArrayList<>();
         for (String line : lines) {
             String[] fields = line.split(" ", -1);
             if (fields.length != 2) {
@@ -28,15 +28,15 @@ public final class EpochHistory {
             }
             try {
                 EpochStart start = new EpochStart(Integer.parseInt(fields[0]), Long.parseLong(fields[1]));
-                if (!history.starts.isEmpty() && !follows(history.starts.getLast(), start)) {
+                if (!starts.isEmpty() && !follows(starts.getLast(), start)) {
                     return Optional.empty();
                 }
-                history = history.plus(start);
+                starts.add(start);
             } catch (NumberFormatException notANumber) {
                 return Optional.empty();
             }
         }
-        return Optional.of(history);
+        return Optional.of(new EpochHistory(List.copyOf(starts)));
     }
 
     private static boolean follows(EpochStart last, EpochStart next) {
