@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * unfinished requests until it takes no more of each. The single limits for these add up to more than the heap.
  */
 @Tag("security")
+@Tag("soak")
 @Timeout(300)
 final class FullHeapTest {
     private static final int PARTITIONS = 32;
