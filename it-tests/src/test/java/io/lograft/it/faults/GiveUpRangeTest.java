@@ -45,7 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same batch is damaged in all replicas. Its readers get an error until an operator gives it up, and all else continues. */
-@Tag("storage")
+@Tag("faults")
 class GiveUpRangeTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS =

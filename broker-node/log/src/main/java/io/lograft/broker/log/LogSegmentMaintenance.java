@@ -120,11 +120,15 @@ final class LogSegmentMaintenance {
 
     private boolean dropBelowStart() throws IOException {
         compactions.syncRenames();
-        boolean hasDropped = start.drop(contents.segments(), flushTracker, discarded);
-        if (hasDropped) {
-            contents.segmentsChanged();
+        int countBefore = contents.segments().size();
+        try {
+            return start.drop(contents.segments(), flushTracker, discarded);
+        } finally {
+            // A full disk may have stopped the drop halfway.
+            if (contents.segments().size() != countBefore) {
+                contents.segmentsChanged();
+            }
         }
-        return hasDropped;
     }
 
     SourceLogState stateForCopy(long fromOffset, long timesFrom) {

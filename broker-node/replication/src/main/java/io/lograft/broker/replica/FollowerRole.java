@@ -64,6 +64,9 @@ final class FollowerRole {
      */
     private boolean followsAsEmpty;
 
+    /** Whether compaction has removed records in favour of newer ones, which an unclean election has given up. */
+    private boolean lacksSupersededRecords;
+
     private long deadlineMs = Long.MAX_VALUE;
     private long backoffMs;
     /** The log end at which an append failed. The backoff grows until the log passes it. */
@@ -191,9 +194,9 @@ final class FollowerRole {
         number++;
         state = State.ASKED;
         deadlineMs = nowMs + settings.lagTimeMaxMs();
-        // This loses no record: it applies only to an empty log that is neither in sync nor eligible.
-        followsAsEmpty =
-                log.hasLostProducers() && isNeitherInSyncNorEligible() && log.logStartOffset() == log.logEndOffset();
+        // This loses no record: the log is empty, or the records that the leader lacks are archived.
+        followsAsEmpty = isNeitherInSyncNorEligible()
+                && (lacksSupersededRecords || (log.hasLostProducers() && log.logStartOffset() == log.logEndOffset()));
         effects.add(new ReplicaEffect.SendFollow(
                 leader,
                 stream,
@@ -264,6 +267,14 @@ final class FollowerRole {
             return Optional.empty();
         }
         boolean startsOver = event.startOver() || followsAsEmpty;
+        if (!startsOver
+                && isUncleanSince()
+                && isNeitherInSyncNorEligible()
+                && target < Math.min(log.logEndOffset(), log.compactedBelow())) {
+            lacksSupersededRecords = true;
+            retryFollow(nowMs, effects);
+            return Optional.empty();
+        }
         boolean expendable = isUncleanSince() || (startsOver && isNeitherInSyncNorEligible());
         if (target < highWatermark.offset() && !expendable) {
             if (log.logEndOffset() < Math.min(event.tombstonesGoneBelow(), event.highWatermark())) {
@@ -278,6 +289,7 @@ final class FollowerRole {
         }
         replacedHighWatermark = -1;
         if (startsOver) {
+            lacksSupersededRecords = false;
             replacedHighWatermark = highWatermark.offset();
             highWatermark.restartAt(target);
             refilledBelow = event.tombstonesGoneBelow();

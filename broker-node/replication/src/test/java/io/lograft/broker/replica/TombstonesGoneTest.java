@@ -220,4 +220,22 @@ final class TombstonesGoneTest {
 
         assertThat(f.replica.highWatermark()).isEqualTo(10);
     }
+
+    @Test
+    void aFollowerStartsOverIfAnUncleanElectionGivesUpRecordsThatItsCompactionHasReliedOn() {
+        SimLog log = log(0);
+        log.compacted(9, 0);
+        ReplicaFixture f = new ReplicaFixture(log, 10);
+        f.metadata(ReplicaFixture.withLastUnclean(f.configuration(2, 2, 2, Set.of(2), Set.of()), 2));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
+
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 8, false, 8, null, 0));
+        f.tickAt(1_000);
+        ReplicaEffect.SendFollow again = f.seen(ReplicaEffect.SendFollow.class).getLast();
+        assertThat(again.logEndOffset()).isZero();
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, again.number(), 0, false, 8, null, 0));
+
+        assertThat(f.seen(ReplicaEffect.TruncateTo.class)).isEmpty();
+        assertThat(f.seen(ReplicaEffect.StartOverAt.class)).hasSize(1);
+    }
 }

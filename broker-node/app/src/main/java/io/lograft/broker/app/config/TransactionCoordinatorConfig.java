@@ -8,7 +8,7 @@ import io.lograft.broker.transaction.TransactionSettings;
  *
  * @param partitionCount the partition count with which that topic is created
  * @param replicationFactor its replication factor, capped at the number of brokers
- * @param segmentBytes its segment size
+ * @param segmentBytes its greatest segment size
  */
 public record TransactionCoordinatorConfig(
         TransactionSettings settings,

@@ -34,7 +34,15 @@ final class ReplicationDiskReader {
     private final Map<BrokerId, ReplicaEffect.AppendTo> failedPushes = new HashMap<>();
 
     /** A push, with how far the log was compacted when the replica decided on it. */
-    private record Push(ReplicaEffect.AppendTo append, CompactionCheckpoint compaction, long markersGoneBelow) {}
+    private record Push(ReplicaEffect.AppendTo append, CompactionCheckpoint compaction, long markersGoneBelow) {
+        /** A log that is merely compacted further does not outdate the decision, or a busy one would never be sent. */
+        boolean isValidAt(Push now) {
+            return append.equals(now.append)
+                    && markersGoneBelow == now.markersGoneBelow
+                    && compaction.tombstonesGoneBelow() == now.compaction.tombstonesGoneBelow()
+                    && compaction.cleanedTo() <= now.compaction.cleanedTo();
+        }
+    }
 
     ReplicationDiskReader(ReplicaContext partition, IntPredicate leadsIn) {
         this.partition = partition;
@@ -88,7 +96,7 @@ final class ReplicationDiskReader {
             // The log may have been truncated or closed under the read.
             return;
         }
-        if (push.equals(asOfNow(awaited))) {
+        if (push.isValidAt(asOfNow(awaited))) {
             outcome.run();
         } else {
             decideAgain(awaited);

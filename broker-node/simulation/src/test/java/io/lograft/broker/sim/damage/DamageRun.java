@@ -319,9 +319,6 @@ final class DamageRun {
                 return false;
             }
         }
-        if (result.isCompletedExceptionally()) {
-            throw Invariant.LOSS_STOPS_NOTHING.broken("the range is not given up: " + result.exceptionNow());
-        }
         result.join()
                 .aborted()
                 .forEach(open -> cluster.committed()
