@@ -230,7 +230,7 @@ final class TombstonesGoneTest {
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
 
         f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 8, false, 8, null, 0));
-        f.tickAt(1_000);
+        f.tickAt(f.nowMs + 1_000);
         ReplicaEffect.SendFollow again = f.seen(ReplicaEffect.SendFollow.class).getLast();
         assertThat(again.logEndOffset()).isZero();
         f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, again.number(), 0, false, 8, null, 0));
