@@ -42,8 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One broker with 256 MiB of heap and the default limits. Clients add groups, producers, transactional ids and
  * unfinished requests until it takes no more of each. The single limits for these add up to more than the heap.
  */
-@Tag("security")
-@Tag("soak")
+@Tag("operations")
 @Timeout(300)
 final class FullHeapTest {
     private static final int PARTITIONS = 32;
@@ -91,8 +90,10 @@ final class FullHeapTest {
         leaveRequestsUnfinished();
 
         long liveBytes = broker.liveHeapBytes(1);
-        System.out.printf("live heap %d MiB%n", liveBytes >> 20);
-        assertThat(liveBytes).isLessThan(240L << 20);
+        long countedBytes = (long) metricSum("lograft_heap_budget_bytes{");
+        System.out.printf("live heap %d MiB, of which %d are counted%n", liveBytes >> 20, countedBytes >> 20);
+        assertThat(countedBytes).isLessThan((long) metric("lograft_heap_budget_limit_bytes"));
+        assertThat(liveBytes - countedBytes).as("the broker's own part").isLessThan(32L << 20);
         try (KafkaPipeline client = new KafkaPipeline(kafkaPort())) {
             assertThat(commit(client, 0, "")).as("commits of known groups").isEqualTo(ROUND * PARTITIONS);
             assertThat(produce(client, 0, 2)).as("batches of known producers").isEqualTo(ROUND * PARTITIONS);
@@ -196,6 +197,14 @@ final class FullHeapTest {
 
     private int kafkaPort() {
         return broker.grpcPort(1) + 3;
+    }
+
+    private double metricSum(String prefix) throws IOException {
+        return Prometheus.get("http://" + broker.httpAddress(1) + "/metrics")
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 
     private double metric(String name) throws IOException {

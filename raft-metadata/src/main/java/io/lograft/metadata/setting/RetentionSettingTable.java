@@ -89,7 +89,7 @@ public final class RetentionSettingTable {
 
     public static final Setting<Long> CLEANER_MAP_BYTES = ROWS.broker(
                     "log.cleaner.dedupe.buffer.size", longsFrom(1).adjustedTo(1024, 16L << 30))
-            .described("The memory for the keys of one compaction run. Each key takes 24 bytes. A partition with more"
+            .described("The memory for the keys of one compaction run. Each key takes 27 bytes. A partition with more"
                     + " keys takes several runs. The log directories get equal parts of it. The default is 16 MiB, plus 7 %"
                     + " of the heap beyond 256 MiB.");
 

@@ -172,7 +172,7 @@ public final class ConnectionLimitTracker<C> {
         }
         boolean isAtLimit = clients.size() >= limits.clientsMax()
                 || settledDescriptors() >= limits.descriptors() - limits.reserve();
-        boolean isFull = isAtLimit || !heap.takesNewSessions();
+        boolean isFull = isAtLimit || !heap.takesSessionBeside(countOf(tenant));
         BrokerOverloadLimit limit = isAtLimit ? BrokerOverloadLimit.CONNECTIONS : BrokerOverloadLimit.HEAP;
         Optional<C> displaced = isFull ? newestOfMajority(tenant) : Optional.empty();
         String full = "this broker has " + clients.size() + " connections of clients and takes no more";
@@ -189,8 +189,12 @@ public final class ConnectionLimitTracker<C> {
         return displaced.map(other -> new Closing<>(other, limit, full + "; closed one to let " + tenant + " in"));
     }
 
+    private int countOf(Tenant tenant) {
+        return byTenant.containsKey(tenant) ? byTenant.get(tenant).size() : 0;
+    }
+
     private Optional<C> newestOfMajority(Tenant newcomer) {
-        int own = byTenant.containsKey(newcomer) ? byTenant.get(newcomer).size() : 0;
+        int own = countOf(newcomer);
         return byTenant.values().stream()
                 .max(Comparator.comparingInt(Set::size))
                 .filter(most -> most.size() > clients.size() / 2 && most.size() > own + 1)

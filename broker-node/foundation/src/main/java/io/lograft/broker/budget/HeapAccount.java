@@ -7,6 +7,9 @@ import java.util.function.LongSupplier;
  * own counter and limit, and asks here before it grows. Asking takes no lock.
  */
 public interface HeapAccount {
+    /** So many connections, and streams of each kind, are never refused to a user because of the heap. */
+    int FEW_SESSIONS = 8;
+
     /** The account of a budget without a parent, such as one outside the heap or outside a broker. */
     HeapAccount NONE = new HeapAccount() {
         @Override
@@ -18,6 +21,11 @@ public interface HeapAccount {
         @Override
         public boolean hasRoom(long bytes, long heldBytes) {
             return true;
+        }
+
+        @Override
+        public long requestBytesMax() {
+            return Long.MAX_VALUE;
         }
 
         @Override
@@ -49,9 +57,12 @@ public interface HeapAccount {
 
     /**
      * Returns whether a request may take so many more bytes. Its tenant or stream, which has {@code heldBytes} already,
-     * must leave room for smaller ones.
+     * must leave room for smaller ones. One that holds little always has room.
      */
     boolean hasRoom(long bytes, long heldBytes);
+
+    /** Returns the most that one request can get beside the present state, once all other requests have ended. */
+    long requestBytesMax();
 
     /** Returns whether a cache may keep what it has just counted. A cache stops growing long before requests are refused. */
     boolean hasRoomToCache();
@@ -64,6 +75,11 @@ public interface HeapAccount {
      * reserve, so that applications can restart and operators can connect while new state is refused.
      */
     boolean takesNewSessions();
+
+    /** Returns whether there is room for a connection or stream of a user who has so many already. */
+    default boolean takesSessionBeside(long sessionsOfUser) {
+        return sessionsOfUser < FEW_SESSIONS || takesNewSessions();
+    }
 
     /** Returns whether new state is refused until other state goes, and not just until some requests end. */
     boolean isStateFull();

@@ -15,6 +15,8 @@ import java.util.function.LongSupplier;
  * the {@link MemoryPlan} leaves for them. It has no counter, but adds up theirs, so nothing can leak here.
  *
  * <ul>
+ *   <li>It only stops the growth of those that hold much. A user who holds little is always served, and the others must
+ *       leave a reserve for that.
  *   <li>State stays for long, so it must leave a part to requests. Requests keep that part even beside state that could
  *       not be refused, such as the groups that a coordinator loads.
  *   <li>Each kind of state has a small minimum, which counts as taken. So no kind locks another out.
@@ -26,12 +28,22 @@ public final class HeapBudget {
     /** A tenant must leave free what it holds, divided by this. */
     private static final int HELD_PER_FREE = 8;
 
+    /** A tenant that holds at most this much of a pool is never refused. */
+    private static final int LITTLE_BYTES = 32 << 10;
+
+    /** While the heap is far from full, a tenant gets this much without the counters being added up. */
+    private static final int UNCHECKED_BYTES = 2 << 20;
+
     private final MemoryPlan plan;
     private final Map<MemoryBudgetCategory, Account> accounts = new EnumMap<>(MemoryBudgetCategory.class);
     private final Account[] state;
     private final Account[] requests;
     private final List<Runnable> retries = new CopyOnWriteArrayList<>();
     private volatile long sharedBytes;
+    private volatile long oneRequestBytesMax;
+
+    /** Only a tick sets this. Whoever adds up the counters and finds less than half free clears it. */
+    private volatile boolean isFarFromFull;
 
     /** Creates a budget that takes all features to be in use, until the first {@link #tick}. */
     public HeapBudget(MemoryPlan plan) {
@@ -39,6 +51,7 @@ public final class HeapBudget {
         this.state = openAccounts(Kind.STATE);
         this.requests = openAccounts(Kind.REQUESTS);
         this.sharedBytes = plan.sharedBytes(MemoryPlan.allFeatures());
+        this.oneRequestBytesMax = largestRequestBytes();
     }
 
     private Account[] openAccounts(Kind kind) {
@@ -77,23 +90,37 @@ public final class HeapBudget {
 
     /** Returns what state may take now. */
     long stateBytesMax() {
-        return sharedBytes - plan.requestBytesMin();
+        return Math.min(sharedBytes - plan.requestBytesMin(), plan.stateBytesMax());
     }
 
     /** Sets aside the parts of these features and of no others, and lets waiting requests try again. */
     public void tick(Set<MemoryBudgetCategory> featuresInUse) {
         sharedBytes = plan.sharedBytes(featuresInUse);
+        oneRequestBytesMax = largestRequestBytes();
+        isFarFromFull = freeBytes() >= sharedBytes / 2;
         retries.forEach(Runnable::run);
     }
 
     private long freeBytes() {
-        return sharedBytes - Math.min(stateBytes(), stateBytesMax()) - requestBytes();
+        long free = bytesBesideState() - requestBytes();
+        if (isFarFromFull && free < sharedBytes / 2) {
+            isFarFromFull = false;
+        }
+        return free;
+    }
+
+    private long bytesBesideState() {
+        return sharedBytes - Math.min(stateBytes(), stateBytesMax());
+    }
+
+    private long largestRequestBytes() {
+        return (bytesBesideState() - plan.smallRequestReserveBytes()) / (HELD_PER_FREE + 1) * HELD_PER_FREE;
     }
 
     private long stateBytes() {
         long sum = 0;
         for (Account account : state) {
-            sum += Math.max(account.usedBytes(), plan.stateBytesMin());
+            sum += Math.max(account.usedBytes(), plan.stateBytesMin(account.category));
         }
         return sum;
     }
@@ -138,12 +165,19 @@ public final class HeapBudget {
 
         @Override
         public boolean hasRoom(long bytes, long heldBytes) {
-            return freeBytes() - bytes >= (heldBytes + bytes) / HELD_PER_FREE;
+            long total = heldBytes + bytes;
+            return total <= (isFarFromFull ? UNCHECKED_BYTES : LITTLE_BYTES)
+                    || freeBytes() - bytes >= plan.smallRequestReserveBytes() + total / HELD_PER_FREE;
+        }
+
+        @Override
+        public long requestBytesMax() {
+            return oneRequestBytesMax;
         }
 
         @Override
         public boolean hasRoomToCache() {
-            return freeBytes() >= plan.requestBytesMin();
+            return isFarFromFull || freeBytes() >= plan.requestBytesMin();
         }
 
         @Override
@@ -162,12 +196,12 @@ public final class HeapBudget {
         }
 
         private boolean isLimited() {
-            return usedBytes() >= plan.stateBytesMin() && !plan.isConfigured(category);
+            return usedBytes() >= plan.stateBytesMin(category) && !plan.isConfigured(category);
         }
 
         private boolean mayGrowLeaving(long reserveBytes) {
             return !isLimited()
-                    || stateBytes() + reserveBytes + Math.max(requestBytes(), plan.requestBytesMin()) < sharedBytes;
+                    || stateBytes() + reserveBytes < Math.min(stateBytesMax(), sharedBytes - requestBytes());
         }
     }
 }

@@ -170,9 +170,23 @@ public final class MemoryPlan {
         return heapBytes / 9;
     }
 
-    /** Returns what each kind of state may take, however much the others have. */
-    long stateBytesMin() {
-        return heapBytes / 128;
+    /** Returns the part of the requests' heap that those who hold much must leave to small requests. */
+    long smallRequestReserveBytes() {
+        return heapBytes / 48;
+    }
+
+    /**
+     * Returns what a kind of state may take, however much the others have. Applications need connections and groups in
+     * order to restart.
+     */
+    long stateBytesMin(MemoryBudgetCategory category) {
+        boolean isForRestarts = category == MemoryBudgetCategory.CONNECTIONS || category == MemoryBudgetCategory.GROUPS;
+        return heapBytes / (isForRestarts ? 32 : 128);
+    }
+
+    /** Returns the most state with any features. It fits the serial collector's old generation, which is two thirds. */
+    long stateBytesMax() {
+        return heapBytes / 100 * 64;
     }
 
     /** Returns the part of the state that only connections, streams and existing groups may take. */

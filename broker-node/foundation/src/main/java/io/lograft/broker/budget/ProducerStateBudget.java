@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * <ol>
  *   <li>Once half of the budget is used, idle producers expire sooner the fuller it gets. All logs apply the same idle
  *       limit, so the longest idle go first.
- *   <li>When the budget is full, each tenant (a user, or an anonymous client's address) may add only a few more states,
+ *   <li>When the budget or the heap is full, each tenant (a user, or an anonymous client's address) may add only a few more states,
  *       and leaders refuse its further new producers.
  *   <li>A follower, or a log that is being opened, can refuse nothing. At one and a half times the budget, the logs
  *       with the most states drop their oldest ones. The states of named producers, which deduplicate across restarts
@@ -46,6 +46,11 @@ public final class ProducerStateBudget {
     private static final double UNNAMED_KEPT_MIN = 0.25;
     /** A tenant may add the free reserve beyond the budget, divided by this. */
     private static final int RESERVE_PARTS = 4;
+
+    /** While the heap takes no new state, a tenant may still add so many states within the shortest idle time. */
+    private static final int STATES_OF_TENANT_IN_FULL_HEAP = 1_024;
+    /** The same, once the heap's reserve for sessions is used up too. */
+    private static final int STATES_OF_TENANT_MIN = 64;
 
     private static final int USUAL_REPLICAS = 3;
     private static final int TENANTS_MAX = 10_000;
@@ -116,7 +121,14 @@ public final class ProducerStateBudget {
         long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
         long end = (long) (statesMax * (stateRetention == StateRetention.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));
         boolean hasHeap = heap.takesNewState();
-        if (hasHeap && (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs))) {
+        if (hasHeap && counted < statesMax) {
+            return Optional.empty();
+        }
+        long allowed = counted < statesMax ? Long.MAX_VALUE : (end - counted) / RESERVE_PARTS;
+        if (!hasHeap) {
+            allowed = Math.min(allowed, heap.takesNewSessions() ? STATES_OF_TENANT_IN_FULL_HEAP : STATES_OF_TENANT_MIN);
+        }
+        if (takeFromReserve(tenant, allowed, nowMs)) {
             return Optional.empty();
         }
         refusingUntilMs = nowMs + REFUSAL_REPORTED_MS;
@@ -132,14 +144,14 @@ public final class ProducerStateBudget {
         return nowMs < refusingUntilMs && (states() >= statesMax || !heap.takesNewState());
     }
 
-    private synchronized boolean takeFromReserve(Tenant tenant, long free, long nowMs) {
+    private synchronized boolean takeFromReserve(Tenant tenant, long allowed, long nowMs) {
         if (nowMs - admittedSinceMs >= idleMsMin
                 || admittedWhileFull.isEmpty()
                 || admittedWhileFull.size() >= TENANTS_MAX) {
             admittedWhileFull.clear();
             admittedSinceMs = nowMs;
         }
-        if (admittedWhileFull.getOrDefault(tenant, 0) >= free / RESERVE_PARTS) {
+        if (admittedWhileFull.getOrDefault(tenant, 0) >= allowed) {
             return false;
         }
         admittedWhileFull.merge(tenant, 1, Integer::sum);

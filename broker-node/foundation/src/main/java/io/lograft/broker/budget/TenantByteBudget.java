@@ -11,8 +11,9 @@ import java.util.Map;
  * limited to a share, as in a {@link TenantFairSharePool}, but a request for memory waits instead of being rejected.
  *
  * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant whose share is used up
- * is skipped, and so blocks no other. A tenant that holds at most a sixteenth of the budget is never skipped: the
- * tenants behind it wait until enough bytes are free for its request. So small requests cannot starve a large one.
+ * is skipped, and so blocks no other. A tenant that holds at most a sixteenth of the budget keeps its turn: the
+ * tenants behind it wait until enough bytes are free for its request. So small requests cannot starve a large one. A
+ * tenant that only waits for room in the heap is skipped, because the others' waiting may never make that room.
  *
  * <p>A request larger than a share is charged as exactly one share. So it can still be granted, and leaves room for
  * other tenants.
@@ -59,6 +60,13 @@ public final class TenantByteBudget {
         heap.retryWaitersWith(this::retryWaiters);
     }
 
+    /** Creates a budget that counts against the heap, but never waits for it. It must be small. */
+    public static TenantByteBudget forSmallRequests(long size, HeapAccount heap) {
+        TenantByteBudget budget = new TenantByteBudget(size);
+        heap.count(() -> budget.held);
+        return budget;
+    }
+
     private void retryWaiters() {
         List<Waiter> granted;
         synchronized (this) {
@@ -94,9 +102,13 @@ public final class TenantByteBudget {
         return fits && heap.hasRoom(bytes, holder.held);
     }
 
+    private boolean keepsTurn(Holder waiting) {
+        return holdsLittle(waiting) && waiting.waiters.getFirst().bytes() > size - held;
+    }
+
     private boolean isTurnKept() {
         for (int i = 0; i < turns.size(); i++) {
-            if (holdsLittle(turns.get(i))) {
+            if (keepsTurn(turns.get(i))) {
                 return true;
             }
         }
@@ -120,7 +132,7 @@ public final class TenantByteBudget {
                 if (!holder.waiters.isEmpty()) {
                     turns.add(holder);
                 }
-            } else if (holdsLittle(holder)) {
+            } else if (keepsTurn(holder)) {
                 break;
             } else {
                 turn++;

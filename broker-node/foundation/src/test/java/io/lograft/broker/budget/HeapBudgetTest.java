@@ -67,9 +67,9 @@ final class HeapBudgetTest {
         int pages = 3 * 35_040 / 128;
         load(MemoryBudgetCategory.REMOTE_MANIFESTS, 500L * (pages + 128) * MemoryPlan.MANIFEST_ENTRY_BYTES);
 
-        assertThat(fill(MemoryBudgetCategory.GROUPS)).isGreaterThan(48 << 20);
+        assertThat(fill(MemoryBudgetCategory.GROUPS)).isGreaterThan(40 << 20);
         assertThat(fill(MemoryBudgetCategory.CONNECTIONS)).isGreaterThan(1_000L * ConnectionLimits.CLIENT_BYTES);
-        assertThat(fill(MemoryBudgetCategory.READING)).isGreaterThan(48 << 20);
+        assertThat(fill(MemoryBudgetCategory.READING)).isGreaterThan(40 << 20);
     }
 
     @Test
@@ -109,22 +109,37 @@ final class HeapBudgetTest {
 
             fill(MemoryBudgetCategory.TRANSACTIONAL_IDS);
 
+            assertThat(admit(producers, USER)).isEqualTo(1_024);
             assertThat(producers
                             .refusal(USER, "script", ProducerStateBudget.StateRetention.WHILE_IT_RETRIES, 0)
                             .map(Failure::message))
                     .hasValueSatisfying(message -> assertThat(message).endsWith("(limit heap)"));
             assertThat(producers.isRefusing(1)).isTrue();
             assertThat(producers.idleMsMax(86_400_000)).isEqualTo(600_000);
+            assertThat(admit(producers, new Tenant("other"))).isEqualTo(1_024);
+            load(MemoryBudgetCategory.REMOTE_MANIFESTS, SMALLEST.heapBytes());
+            assertThat(admit(producers, new Tenant("third"))).isEqualTo(64);
         }
     }
 
+    private static int admit(ProducerStateBudget producers, Tenant tenant) {
+        int count = 0;
+        while (count < 10_000
+                && producers
+                        .refusal(tenant, "script", ProducerStateBudget.StateRetention.WHILE_IT_RETRIES, 0)
+                        .isEmpty()) {
+            count++;
+        }
+        return count;
+    }
+
     @Test
-    void aConnectionIsRefusedForTheHeapUnlessAnotherUserHasMost() {
+    void stateThatCouldNotBeRefusedLeavesRoomForConnectionsAndForAnOperator() {
         ConnectionLimitTracker<Integer> connections = new ConnectionLimitTracker<>(
                 ConnectionLimitsConfig.DEFAULT,
                 ConnectionLimits.of(100_000, SMALLEST.heapBytes(), ConnectionLimitsConfig.UNLIMITED),
                 heap.account(MemoryBudgetCategory.CONNECTIONS));
-        fill(MemoryBudgetCategory.TRANSACTIONAL_IDS);
+        load(MemoryBudgetCategory.REMOTE_MANIFESTS, SMALLEST.heapBytes());
         int count = 0;
         Optional<ConnectionLimitTracker.Closing<Integer>> closing;
         do {
@@ -134,6 +149,11 @@ final class HeapBudgetTest {
 
         assertThat(closing.get().limit()).isEqualTo(BrokerOverloadLimit.HEAP);
         assertThat(count).isGreaterThan(500);
+        for (int i = 1; i <= HeapAccount.FEW_SESSIONS; i++) {
+            connections.arrive(-i, "other");
+            assertThat(connections.admitClient(-i, "other", new Tenant("operator")))
+                    .isEmpty();
+        }
         connections.arrive(0, "other");
         assertThat(connections
                         .admitClient(0, "other", new Tenant("operator"))
@@ -189,6 +209,77 @@ final class HeapBudgetTest {
         load(MemoryBudgetCategory.GROUPS, heap.stateBytesMax());
 
         assertThat(tails.hasRoomToCache()).isFalse();
+    }
+
+    @Test
+    void membersRejoinBesideStateThatCouldNotBeRefused() {
+        GroupCoordinatorMemoryBudget groups =
+                new GroupCoordinatorMemoryBudget(30 << 20, heap.account(MemoryBudgetCategory.GROUPS));
+        groups.add(5 << 20);
+        load(MemoryBudgetCategory.REMOTE_MANIFESTS, SMALLEST.heapBytes());
+
+        assertThat(groups.letsGroupsGrow()).isTrue();
+    }
+
+    @Test
+    void aUserWhoHoldsLittleIsServedWhenThePlanIsExceeded() {
+        load(MemoryBudgetCategory.READING, SMALLEST.heapBytes());
+
+        for (MemoryBudgetCategory category : MemoryPlan.categories(Kind.REQUESTS)) {
+            TenantFairSharePool.Lease lease = heap.pool(category).lease(USER);
+            assertThat(lease.tryTake(20_000)).as("%s", category).isTrue();
+            assertThat(lease.tryTake(20_000)).as("%s", category).isFalse();
+        }
+        TenantByteBudget.Claim small = TenantByteBudget.forSmallRequests(
+                        1 << 20, heap.account(MemoryBudgetCategory.KAFKA_REQUESTS))
+                .claim();
+        assertThat(small.take(USER, 100_000, () -> {})).isTrue();
+        assertThat(heap.usedBytes(MemoryBudgetCategory.KAFKA_REQUESTS)).isEqualTo(120_000);
+    }
+
+    @Test
+    void manyStreamsLeaveTheReserveForSmallRequests() {
+        load(MemoryBudgetCategory.GROUPS, heap.stateBytesMax());
+        AtomicLong streams = load(MemoryBudgetCategory.PRODUCE_WAITING, 0);
+        while (heap.account(MemoryBudgetCategory.PRODUCE_WAITING).hasRoom(100_000, 0)) {
+            streams.addAndGet(100_000);
+        }
+
+        assertThat(SMALLEST.requestBytesMin() - streams.get()).isBetween(5L << 20, 6L << 20);
+    }
+
+    @Test
+    void aRequestThatWaitsForTheHeapBlocksNoOtherUser() {
+        load(MemoryBudgetCategory.GROUPS, heap.stateBytesMax());
+        load(MemoryBudgetCategory.READING, 12 << 20);
+        TenantByteBudget kafka = new TenantByteBudget(25 << 20, heap.account(MemoryBudgetCategory.KAFKA_REQUESTS));
+        assertThat(kafka.claim().take(USER, 16 << 20, () -> {})).isFalse();
+
+        assertThat(kafka.claim().take(new Tenant("other"), 3 << 20, () -> {})).isTrue();
+    }
+
+    @Test
+    void stateFitsTheOldGenerationOfTheSerialCollector() {
+        heap.tick(Set.of());
+
+        assertThat(heap.stateBytesMax()).isLessThan(SMALLEST.heapBytes() / 3 * 2);
+    }
+
+    @Test
+    void ordinaryRequestsAddUpNoCountersWhileTheHeapIsFarFromFull() {
+        HeapAccount account = heap.account(MemoryBudgetCategory.KAFKA_REQUESTS);
+        AtomicLong reads = new AtomicLong();
+        account.count(reads::incrementAndGet);
+        heap.tick(Set.of());
+        reads.set(0);
+
+        assertThat(account.hasRoom(1 << 20, 0)).isTrue();
+        assertThat(account.hasRoomToCache()).isTrue();
+        assertThat(reads).hasValue(0);
+
+        load(MemoryBudgetCategory.READING, heap.sharedBytes());
+        assertThat(account.hasRoom(3 << 20, 0)).isFalse();
+        assertThat(account.hasRoom(1 << 20, 0)).as("before the next tick").isFalse();
     }
 
     private AtomicLong load(MemoryBudgetCategory category, long bytes) {

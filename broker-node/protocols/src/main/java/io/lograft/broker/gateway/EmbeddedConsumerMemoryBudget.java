@@ -2,6 +2,8 @@ package io.lograft.broker.gateway;
 
 import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.ReadMemory;
@@ -17,10 +19,12 @@ public final class EmbeddedConsumerMemoryBudget {
     private static final long LARGEST_BATCH_BYTES = 64 << 20;
 
     private final BrokerResourcePools budgets;
+    private final HeapAccount heap;
     private final AtomicLong refusalCount = new AtomicLong();
 
     public EmbeddedConsumerMemoryBudget(BrokerResourcePools budgets) {
         this.budgets = budgets;
+        this.heap = budgets.heap().account(MemoryBudgetCategory.READING);
     }
 
     /** Opens the memory account of one consumer. The caller closes it once the consumer's last records are sent. */
@@ -56,7 +60,7 @@ public final class EmbeddedConsumerMemoryBudget {
         @Override
         public long prefetchBytes(long configured) {
             long wanted = Math.min(creditBytesMax, prefetchBytesMax());
-            return wanted > configured && lease.hasRoom(bytesMax() / 2) ? wanted : configured;
+            return wanted > configured && lease.hasRoom(shareBytes() / 2) ? wanted : configured;
         }
 
         @Override
@@ -86,8 +90,13 @@ public final class EmbeddedConsumerMemoryBudget {
             }
         }
 
+        /** A batch that cannot fit beside the broker's state fails, because waiting for other readers would not help. */
         @Override
         public long bytesMax() {
+            return Math.min(shareBytes(), heap.requestBytesMax());
+        }
+
+        private long shareBytes() {
             return budgets.reading().shareMax();
         }
 
@@ -96,7 +105,7 @@ public final class EmbeddedConsumerMemoryBudget {
          * user room for the largest batch.
          */
         long prefetchBytesMax() {
-            return Math.clamp((bytesMax() - LARGEST_BATCH_BYTES) / 8, 1 << 20, 16 << 20);
+            return Math.clamp((shareBytes() - LARGEST_BATCH_BYTES) / 8, 1 << 20, 16 << 20);
         }
 
         /** Returns the last refusal, if there was one. */
@@ -104,11 +113,11 @@ public final class EmbeddedConsumerMemoryBudget {
             return Optional.ofNullable(refusal);
         }
 
-        /** Returns whether any consumer has been denied memory since the last call. */
+        /** Returns whether the heap is nearly full, or any consumer has been denied memory since the last call. */
         boolean isNeededByOthers() {
             long before = refusalsSeen;
             refusalsSeen = refusalCount.get();
-            return refusalsSeen != before;
+            return refusalsSeen != before || !heap.hasRoomToCache();
         }
 
         /** Defers releases, because the consumer will be polled while records of an earlier poll are still in use. */

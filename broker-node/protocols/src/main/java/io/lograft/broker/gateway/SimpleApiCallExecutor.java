@@ -40,12 +40,13 @@ final class SimpleApiCallExecutor implements AutoCloseable {
 
     /** Starts the call, or returns a BUSY error if no slot is free. {@code afterwards} runs in both cases. */
     Optional<StatusRuntimeException> run(Tenant tenant, Runnable call, Runnable afterwards) {
-        if (!heap.takesNewSessions()) {
+        TenantFairSharePool.Lease slot = slots.lease(tenant);
+        if (!heap.takesSessionBeside(slot.heldByTenant())) {
+            slot.close();
             afterwards.run();
             String why = "this broker has no memory for another stream of " + tenant;
             return Optional.of(GrpcErrors.exception(refusals.refuse(BrokerOverloadLimit.HEAP, why)));
         }
-        TenantFairSharePool.Lease slot = slots.lease(tenant);
         boolean isTaken = slot.tryTake(1)
                 && threads.tryExecute(() -> {
                     try (slot) {

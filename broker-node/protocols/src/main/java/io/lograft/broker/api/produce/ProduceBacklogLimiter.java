@@ -81,10 +81,11 @@ public final class ProduceBacklogLimiter {
      * Admits, queues or rejects a request. {@code streamBytes} is its stream's in-flight size, including this request.
      */
     void enter(long bytes, long streamBytes, Request request) {
-        if (!heap.hasRoom(bytes, streamBytes - bytes)) {
-            request.refused();
-        } else if (streamBytes <= SMALL_STREAM_BYTES_MAX && smallStreamBudget.tryTake(bytes)) {
+        if (streamBytes <= SMALL_STREAM_BYTES_MAX && smallStreamBudget.tryTake(bytes)) {
             request.admitted(smallStreamBudget);
+        } else if (!heap.hasRoom(bytes, Math.max(streamBytes - bytes, SMALL_STREAM_BYTES_MAX))) {
+            // One user can open many streams, so only those within the small streams' budget count as holding little.
+            request.refused();
         } else if (mainBudget.tryTake(bytes)) {
             request.admitted(mainBudget);
         } else if (!queue.tryTake(bytes)) {

@@ -230,6 +230,8 @@ final class KafkaFrameDecoder extends ChannelInboundHandlerAdapter {
         if (frame != null) {
             memory.release(size);
             frame = null;
+        } else if (held != null && sizeBytesRead == SIZE_BYTES) {
+            memory.cancel(size);
         }
         if (held != null) {
             held.release();

@@ -23,7 +23,7 @@ final class KafkaRequestMemoryPool {
     private final TenantByteBudget large;
 
     KafkaRequestMemoryPool(long bytesMax, HeapAccount heap) {
-        small = new TenantByteBudget(bytesMax / 8, heap);
+        small = TenantByteBudget.forSmallRequests(bytesMax / 8, heap);
         ordinary = new TenantByteBudget(bytesMax / 8 * 3, heap);
         large = new TenantByteBudget(bytesMax / 2, heap);
     }
@@ -50,6 +50,11 @@ final class KafkaRequestMemoryPool {
          */
         boolean take(int frameBytes, Runnable granted) {
             return claimFor(frameBytes).take(user.get(), frameBytes, granted);
+        }
+
+        /** Ends the wait for a frame's memory. If it has been granted already, {@code granted} still runs. */
+        void cancel(int frameBytes) {
+            claimFor(frameBytes).cancel();
         }
 
         /** Gives back what one frame took, also after {@link #close}. */

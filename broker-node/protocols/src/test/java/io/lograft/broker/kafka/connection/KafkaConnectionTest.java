@@ -303,6 +303,19 @@ final class KafkaConnectionTest {
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 3);
     }
 
+    @Test
+    void aClosedConnectionGivesUpItsTurnForMemory() {
+        assertThat(framesOf("first").take(SMALL_SHARE_BYTES / 2, () -> {})).isTrue();
+        EmbeddedChannel waiting = connect("second");
+        waiting.writeInbound(Unpooled.buffer().writeInt(SMALL_SHARE_BYTES));
+        List<String> granted = new ArrayList<>();
+        assertThat(framesOf("third").take(100, () -> granted.add("third"))).isFalse();
+
+        waiting.close();
+
+        assertThat(granted).containsExactly("third");
+    }
+
     private EmbeddedChannel connectWithPlenty() {
         KafkaRequestMemoryPool.Frames plenty =
                 new KafkaRequestMemoryPool(1 << 30, HeapAccount.NONE).open(() -> new Tenant("anybody"));
