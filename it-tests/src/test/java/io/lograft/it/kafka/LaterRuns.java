@@ -13,12 +13,11 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Runs the examples again, with their groups' old commits, on topics that have a past. Some answers are wrong only above
@@ -27,6 +26,7 @@ import java.util.stream.Collectors;
  */
 record LaterRuns(List<ExampleClient> clients, Lograft cluster, String kafkaAddress, Path directory) {
     private static final int RECORDS = 100;
+    private static final int ATTEMPTS_MAX = 3;
     private static final Duration RUN_MAX = Duration.ofMinutes(2);
 
     /** Every partition has had another leader since the groups' commits. */
@@ -61,45 +61,74 @@ record LaterRuns(List<ExampleClient> clients, Lograft cluster, String kafkaAddre
         run("recreated");
     }
 
-    private record Run(ExampleClient client, Map<Integer, Long> endsBefore, ExampleProcess example) {
-        Set<String> newValuesRead() {
-            return example.read().entrySet().stream()
-                    .filter(record -> record.getKey().offset()
-                            >= endsBefore.get(record.getKey().partition()))
-                    .map(Map.Entry::getValue)
-                    .collect(Collectors.toSet());
+    /** What a client has read of the records that came after {@code endsBefore}, in all its attempts. */
+    private static final class Progress {
+        final ExampleClient client;
+        final Map<Integer, Long> endsBefore;
+        final Map<Object, String> newRecords = new HashMap<>();
+        int attempts;
+        String errors = "";
+
+        Progress(ExampleClient client, Map<Integer, Long> endsBefore) {
+            this.client = client;
+            this.endsBefore = endsBefore;
         }
 
-        boolean isOver() {
-            return !example.process().isAlive();
+        void add(ExampleProcess ended) {
+            attempts++;
+            errors += ended.errors();
+            ended.read().forEach((place, value) -> {
+                if (place.offset() >= endsBefore.get(place.partition())) {
+                    newRecords.put(place, value);
+                }
+            });
+        }
+
+        boolean hasReadAll() {
+            return attempts > 0 && newRecords.size() >= attempts * RECORDS;
         }
     }
 
+    /**
+     * An example ends after ten seconds without records, which may pass while the others start. It then runs again, and
+     * must also read what it wrote before.
+     */
     private void run(String name) throws IOException {
-        List<Run> runs = new ArrayList<>();
+        List<Progress> all = clients.stream()
+                .map(client -> new Progress(client, CommittedEnds.of(cluster, client.name())))
+                .toList();
+        for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+            runTogether(
+                    name + "-" + attempt,
+                    all.stream().filter(one -> !one.hasReadAll()).toList());
+        }
+        for (Progress one : all) {
+            assertThat(one.newRecords)
+                    .as("%s, %s; it said%n%s", one.client, name, one.errors)
+                    .hasSizeGreaterThanOrEqualTo(one.attempts * RECORDS);
+            assertThat(Set.copyOf(one.newRecords.values())).hasSize(RECORDS);
+        }
+    }
+
+    private void runTogether(String name, List<Progress> due) throws IOException {
+        Map<Progress, ExampleProcess> running = new LinkedHashMap<>();
         try {
-            for (ExampleClient client : clients) {
-                Map<Integer, Long> ends = CommittedEnds.of(cluster, client.name());
-                Path files = directory.resolve(client.name() + "-" + name);
-                runs.add(new Run(client, ends, ExampleProcess.start(client, RECORDS, kafkaAddress, files)));
+            for (Progress one : due) {
+                Path files = directory.resolve(one.client.name() + "-" + name);
+                running.put(one, ExampleProcess.start(one.client, RECORDS, kafkaAddress, files));
             }
             Eventually.holds(
                     RUN_MAX,
                     () -> name + ": these have ended: "
-                            + runs.stream()
-                                    .filter(run -> !run.isOver())
-                                    .map(Run::client)
+                            + due.stream()
+                                    .filter(one -> running.get(one).process().isAlive())
+                                    .map(one -> one.client)
                                     .toList(),
-                    () -> runs.stream().allMatch(Run::isOver));
-            for (Run run : runs) {
-                assertThat(run.newValuesRead())
-                        .as(
-                                "%s, %s; it said%n%s",
-                                run.client(), name, run.example().errors())
-                        .hasSize(RECORDS);
-            }
+                    () -> running.values().stream()
+                            .noneMatch(example -> example.process().isAlive()));
+            running.forEach(Progress::add);
         } finally {
-            runs.forEach(run -> run.example().close());
+            running.values().forEach(ExampleProcess::close);
         }
     }
 }
