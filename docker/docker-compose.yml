@@ -25,11 +25,17 @@
 # The volumes are named after the project, so a cluster would start empty under another name.
 name: lograft
 
+# Docker keeps a container's output without a limit by default.
+x-logging: &logging
+  driver: json-file
+  options: { max-size: 20m, max-file: "5" }
+
 x-broker: &broker
   image: lograft/broker:${LOGRAFT_VERSION:-latest}
   # The image is built here; one of the same name in a registry is not ours.
   pull_policy: never
   restart: unless-stopped
+  logging: *logging
   stop_grace_period: 60s
   ulimits:
     nofile: 20000
@@ -125,6 +131,7 @@ services:
     profiles: [remote-storage]
     image: ${STORE_IMAGE:-chrislusf/seaweedfs:4.18}
     restart: unless-stopped
+    logging: *logging
     user: root
     entrypoint:
       - sh
@@ -149,6 +156,7 @@ services:
     profiles: [monitoring]
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
     restart: unless-stopped
+    logging: *logging
     command: ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
     ports: ["${PUBLISH_ADDRESS:-127.0.0.1}:${PROMETHEUS_PORT:-9090}:9090"]
     volumes: ["../config/prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
@@ -156,6 +164,7 @@ services:
     profiles: [monitoring]
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
     restart: unless-stopped
+    logging: *logging
     depends_on: [prometheus]
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
