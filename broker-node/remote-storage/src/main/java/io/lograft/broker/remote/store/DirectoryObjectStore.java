@@ -1,7 +1,6 @@
 package io.lograft.broker.remote.store;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
@@ -11,11 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * An object store in a local or shared directory, with one file per object. A file is written under a temporary name
@@ -33,6 +30,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private final Path root;
     private final DirectoryStoreMountCheck mount;
+    private final DirectoryKeyLister lister;
 
     /** The directory must exist when it is used. It is not created, as it may be a disk that is not mounted. */
     public DirectoryObjectStore(Path root) {
@@ -43,6 +41,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     public DirectoryObjectStore(Path root, DirectoryStoreMountCheck mount) {
         this.mount = mount;
         this.root = root.toAbsolutePath().normalize();
+        this.lister = new DirectoryKeyLister(this.root, DirectoryKeyLister.WINDOW_NAMES);
     }
 
     @Override
@@ -122,39 +121,11 @@ public final class DirectoryObjectStore implements ObjectStore {
     @Override
     public List<Listed> list(String prefix, String afterKey) throws ObjectStoreException {
         requireRoot();
-        List<Listed> found = new ArrayList<>();
+        requireWithinRoot(prefix);
         try {
-            collect(prefix, afterKey, found);
+            return lister.list(prefix, afterKey);
         } catch (IOException failed) {
             throw unavailable("list " + prefix, failed);
-        }
-        return found;
-    }
-
-    private void collect(String prefix, String afterKey, List<Listed> found) throws IOException, ObjectStoreException {
-        for (String key : keysIn(prefix)) {
-            if (found.size() == KEYS_MAX) {
-                return;
-            }
-            if (key.endsWith("/") && (key.compareTo(afterKey) > 0 || afterKey.startsWith(key))) {
-                collect(key, afterKey, found);
-            } else if (key.compareTo(afterKey) > 0) {
-                // The length of a file that was deleted meanwhile is 0, which does no harm.
-                found.add(new Listed(key, path(key).toFile().length()));
-            }
-        }
-    }
-
-    /** Ascending; the key of a directory ends with a slash. */
-    private List<String> keysIn(String prefix) throws IOException, ObjectStoreException {
-        try (Stream<Path> entries = Files.list(path(prefix))) {
-            return entries.map(entry -> prefix + entry.getFileName() + (Files.isDirectory(entry) ? "/" : ""))
-                    .sorted()
-                    .toList();
-        } catch (NoSuchFileException none) {
-            return List.of();
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
         }
     }
 
@@ -182,12 +153,16 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
-    /** Keys come from manifests, which may be damaged or forged. */
     private Path path(String key) throws ObjectStoreException {
+        requireWithinRoot(key);
+        return root.resolve(key).normalize();
+    }
+
+    /** Keys come from manifests, which may be damaged or forged. */
+    private void requireWithinRoot(String key) throws ObjectStoreException {
         if (key.indexOf(0) >= 0 || !root.resolve(key).normalize().startsWith(root)) {
             throw ObjectStoreException.damaged(key, "its key leads out of " + root);
         }
-        return root.resolve(key).normalize();
     }
 
     private void requireRoot() throws ObjectStoreException {
