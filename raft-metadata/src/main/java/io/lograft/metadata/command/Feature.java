@@ -73,6 +73,7 @@ public enum Feature {
     SCRUB(7, "the scrub"),
 
     TRIMMED_OBJECTS(8, "retention within remote objects"),
+    NESTED_PAGES(8, "manifests that stay small for any length of history"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

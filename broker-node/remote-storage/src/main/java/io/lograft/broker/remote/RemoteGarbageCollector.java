@@ -1,90 +1,120 @@
 package io.lograft.broker.remote;
 
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
-import io.lograft.broker.remote.store.ObjectStore;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deletes a partition's objects in remote storage that its manifest, the list of its live objects, will never reference
- * again. It learns of such objects when a newly committed manifest drops them, or by a sweep, which lists the store. It
- * tracks a limited number of object keys, and leaves the rest to the next sweep.
+ * Deletes the keys of a partition that its leader knows to be garbage: those that a commit has dropped, and those of a
+ * change that was given up. It tracks a limited number of keys. For the rest, and for the objects within a dropped
+ * page, it requests a sweep of their range. Owned by: its {@link RemoteLogStateMachine}.
  */
 final class RemoteGarbageCollector {
-    static final int KEYS_MAX = 2 * ObjectStore.KEYS_MAX;
+    static final int KEYS_MAX = 512;
     private static final long BACKOFF_MS_MAX = 600_000;
+
+    private record UnfoldedPage(RemoteObject page, List<RemoteObject> entries) {}
 
     private final RemoteObjectKeys keys;
     private final RemoteLogLimits limits;
+    private final RemoteSweepSchedule sweeps;
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
 
     /** When each key may be deleted, the earliest first. */
     private final Map<String, Long> dueMs = new LinkedHashMap<>();
 
-    private long sweepAtMs;
+    /** The keys that the change under way has written, or is about to write. */
+    private final Set<String> uncommitted = new LinkedHashSet<>();
 
-    /** The first sweep finds what earlier leaders have left. It waits for their last requests to arrive. */
-    RemoteGarbageCollector(RemoteObjectKeys keys, RemoteLogLimits limits, long nowMs) {
+    /** The page that the change under way replaces with its entries. */
+    private Optional<UnfoldedPage> unfolded = Optional.empty();
+
+    RemoteGarbageCollector(RemoteObjectKeys keys, RemoteLogLimits limits, RemoteSweepSchedule sweeps) {
         this.keys = keys;
         this.limits = limits;
-        this.sweepAtMs = nowMs + limits.deleteDelayMs();
+        this.sweeps = sweeps;
+    }
+
+    /** Protects a new key from sweeps until its change has ended. Returns the key. */
+    String reserve(String key) {
+        uncommitted.add(key);
+        return key;
+    }
+
+    void unfolded(RemoteObject page, List<RemoteObject> entries) {
+        unfolded = Optional.of(new UnfoldedPage(page, entries));
+    }
+
+    /** Returns true if a sweep must leave this key alone, because it may still be committed or downloaded. */
+    boolean tracks(String key) {
+        return uncommitted.contains(RemoteObjectKeys.whole(key)) || dueMs.containsKey(key);
+    }
+
+    /** Discards what a committed manifest no longer references of the entries before it, and of its own change. */
+    void committed(List<RemoteObject> before, RemoteLogEffect.StoreManifest next, long nowMs) {
+        Set<String> kept = new HashSet<>(Set.of(next.key()));
+        next.manifest().entries().forEach(entry -> kept.add(entry.key()));
+        next.pages().forEach(page -> page.entries().forEach(entry -> kept.add(entry.key())));
+        List<RemoteObject> former = new ArrayList<>(before);
+        unfolded.ifPresent(opened -> {
+            former.remove(opened.page());
+            former.addAll(opened.entries());
+            discard(opened.page().key(), nowMs);
+        });
+        former.removeIf(entry -> kept.contains(entry.key()));
+        for (RemoteObject entry : former) {
+            if (entry.isPage()) {
+                sweeps.request(entry.baseOffset(), entry.nextOffset() - 1);
+            } else {
+                discard(entry.key(), nowMs);
+            }
+        }
+        uncommitted.removeAll(kept);
+        discardUncommitted(nowMs);
+    }
+
+    /** Discards the keys of a change that has ended, and that can no longer be committed. */
+    void discardUncommitted(long nowMs) {
+        uncommitted.forEach(key -> discard(key, nowMs));
+        uncommitted.clear();
+        unfolded = Optional.empty();
     }
 
     /** Keys outside the partition's prefix belong to the cluster that this one was restored from, and are kept. */
     void discard(String key, long nowMs) {
-        if (dueMs.size() >= KEYS_MAX) {
-            sweepSoon(nowMs);
-        } else if (key.startsWith(keys.prefix())) {
+        if (!key.startsWith(keys.prefix())) {
+            return;
+        }
+        if (dueMs.size() < KEYS_MAX) {
             dueMs.putIfAbsent(key, nowMs + limits.deleteDelayMs());
+        } else {
+            RemoteObjectKeys.parse(key).ifPresent(name -> sweeps.request(name.number(), name.number()));
         }
     }
 
-    /** Schedules an early sweep, because the store may hold unknown keys. */
-    void sweepSoon(long nowMs) {
-        sweepAtMs = Math.min(sweepAtMs, nowMs + limits.deleteDelayMs());
-    }
-
-    /** Cancels all pending deletions, because a pointer that was set from outside may reference those keys. */
-    void forget(long nowMs) {
+    /** Leaves all keys to a sweep, because a manifest that this leader has not derived may reference any of them. */
+    void forget() {
         dueMs.clear();
-        sweepSoon(nowMs);
+        uncommitted.clear();
+        unfolded = Optional.empty();
+        sweeps.requestAll();
     }
 
     Optional<RemoteLogEffect> deletion(long nowMs) {
         List<String> due = dueMs.entrySet().stream()
                 .takeWhile(key -> key.getValue() <= nowMs)
-                .limit(ObjectStore.KEYS_MAX)
                 .map(Map.Entry::getKey)
                 .toList();
         return due.isEmpty() || !backoff.isOver(nowMs)
                 ? Optional.empty()
                 : Optional.of(new RemoteLogEffect.Delete(due));
-    }
-
-    /** A sweep is useless while deletions fail, as it could remember nothing more. */
-    boolean isSweepDue(long nowMs) {
-        return nowMs >= sweepAtMs && backoff.isOver(nowMs) && dueMs.size() < KEYS_MAX;
-    }
-
-    /**
-     * Schedules the unreferenced keys of a listing for deletion. A key of an earlier leader epoch can never be
-     * committed, nor one of this epoch, because a sweep runs only while no change is in flight. A key of a later epoch
-     * belongs to a successor, and is kept.
-     */
-    void swept(List<String> listed, Set<String> named, long nowMs) {
-        backoff.succeeded();
-        sweepAtMs = nowMs + limits.sweepIntervalMs();
-        for (String key : listed) {
-            boolean isDead = RemoteObjectKeys.parse(key)
-                    .filter(name -> name.leaderEpoch() <= keys.leaderEpoch())
-                    .isPresent();
-            if (isDead && !named.contains(key)) {
-                discard(key, nowMs);
-            }
-        }
     }
 
     void deleted(List<String> gone) {

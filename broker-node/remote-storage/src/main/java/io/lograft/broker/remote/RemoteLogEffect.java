@@ -11,13 +11,13 @@ import java.util.Optional;
 
 /**
  * An object store or metadata operation that {@link RemoteLogStateMachine}, the state machine of a partition's remote
- * storage, asks its caller to perform. One operation is in flight at a time, and its result goes back to the state
- * machine as one event.
+ * storage, asks its caller to perform. Its result goes back to the state machine as one event. One
+ * {@link SweepRequest} and one other operation may be in flight at a time.
  */
 public sealed interface RemoteLogEffect {
     /** Returns true if this effect only reads the manifest or its pages. */
     default boolean readsManifest() {
-        return this instanceof LoadManifest || this instanceof LoadPage || this instanceof ListKeys;
+        return this instanceof LoadManifest || this instanceof LoadPage;
     }
 
     record LoadManifest(String key) implements RemoteLogEffect {}
@@ -42,9 +42,9 @@ public sealed interface RemoteLogEffect {
     /** Stores a copy of an object without the batches below an offset. */
     record Trim(String key, RemoteObject object, long fromOffset) implements RemoteLogEffect {}
 
-    /** Stores the new page, if there is one, and then the manifest. */
-    record StoreManifest(String key, RemoteManifest manifest, Optional<Page> page) implements RemoteLogEffect {
-        public record Page(String key, List<RemoteObject> objects) {}
+    /** Stores the new pages, and then the manifest. */
+    record StoreManifest(String key, RemoteManifest manifest, List<Page> pages) implements RemoteLogEffect {
+        public record Page(String key, List<RemoteObject> entries) {}
     }
 
     /** Proposes a pointer to the quorum. */
@@ -53,8 +53,15 @@ public sealed interface RemoteLogEffect {
     /** Tells the quorum that a sealed partition has uploaded all its records. */
     record ConfirmTail() implements RemoteLogEffect {}
 
-    /** Lists the partition's keys, and loads the pages among these entries. */
-    record ListKeys(String prefix, List<RemoteObject> entries) implements RemoteLogEffect {}
-
     record Delete(List<String> keys) implements RemoteLogEffect {}
+
+    /** A request of a sweep. Its result is a {@link RemoteLogEvent.SweepResult}. */
+    sealed interface SweepRequest extends RemoteLogEffect {}
+
+    /** Begins a step of a sweep with one listing. The step ends with the first result that causes no further request. */
+    record ListKeys(String prefix, String afterKey) implements SweepRequest {}
+
+    record LoadSweptPage(RemoteObject page) implements SweepRequest {}
+
+    record DeleteLeftovers(List<String> keys) implements SweepRequest {}
 }

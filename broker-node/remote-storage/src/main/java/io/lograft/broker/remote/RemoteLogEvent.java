@@ -9,20 +9,22 @@ import java.util.List;
 
 /**
  * An input to the tiered storage state machine {@link RemoteLogStateMachine}. Every event except {@link Tick} reports
- * the result of the operation that the state machine requested last.
+ * the result of an operation that the state machine has requested.
  */
 public sealed interface RemoteLogEvent {
     /**
      * The partition's current state, delivered about once a second and after each result.
      *
      * @param isTailPending its topic is sealed, and the quorum waits for its {@link RemoteLogEffect.ConfirmTail}
+     * @param mayNestPages all brokers can read a page that lists pages
      */
     record Tick(
             LogSnapshotForUpload log,
             MetadataRecord.RemoteLogRecord pointer,
             RemoteManifest.Topic topic,
             long wallMs,
-            boolean isTailPending)
+            boolean isTailPending,
+            boolean mayNestPages)
             implements RemoteLogEvent {}
 
     record ManifestLoaded(RemoteManifest manifest) implements RemoteLogEvent {}
@@ -34,14 +36,6 @@ public sealed interface RemoteLogEvent {
 
     /** An object was uploaded; {@code epochs} are the leader epochs of its batches. */
     record Uploaded(RemoteObject object, List<EpochStart> epochs) implements RemoteLogEvent {}
-
-    /**
-     * The result of a listing.
-     *
-     * @param keys all that the partition has in the store
-     * @param objects all that the manifest lists, directly or in a page
-     */
-    record KeysListed(List<String> keys, List<RemoteObject> objects) implements RemoteLogEvent {}
 
     /** The records below this offset have expired. It is 0 if none is overdue. */
     record OverdueFound(long expiredBelow) implements RemoteLogEvent {}
@@ -57,4 +51,17 @@ public sealed interface RemoteLogEvent {
 
     /** The effect has failed, because the store lacks something that it has to read, or has it damaged. */
     record Lost() implements RemoteLogEvent {}
+
+    /** The result of a {@link RemoteLogEffect.SweepRequest}. */
+    sealed interface SweepResult extends RemoteLogEvent {}
+
+    /** The keys of one listing, ascending. */
+    record KeysListed(List<String> keys) implements SweepResult {}
+
+    record SweptPageLoaded(List<RemoteObject> entries) implements SweepResult {}
+
+    record LeftoversDeleted() implements SweepResult {}
+
+    /** {@code isLoss} is true if the store lacks the page that was requested, or has it damaged. */
+    record SweepFailed(boolean isLoss) implements SweepResult {}
 }

@@ -13,13 +13,10 @@ import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * The tiered storage state machine of one partition's leader, for one leader epoch. It decides when to upload and
@@ -30,8 +27,8 @@ import java.util.stream.Collectors;
  * <p>A failed object upload is abandoned, and left to the {@link RemoteGarbageCollector}. Storing and committing a
  * manifest are retried until the metadata shows the pointer, because a commit without a response may still take effect.
  *
- * <p>The caller carries out the I/O actions. Only one is in flight at a time, and each starts on a tick. Owned by: the
- * caller's event loop.
+ * <p>The caller carries out the I/O actions. Only one is in flight at a time, and each starts on a tick. The requests
+ * of the {@link RemoteSweeper} run beside them. Owned by: the caller's event loop.
  */
 public final class RemoteLogStateMachine {
     private static final long BACKOFF_MS_MAX = 15_000;
@@ -50,7 +47,9 @@ public final class RemoteLogStateMachine {
     private final RemoteObjectKeys keys;
     private final RemoteLogLimits limits;
     private final LongSupplier random;
+    private final RemoteSweepSchedule sweeps;
     private final RemoteGarbageCollector collector;
+    private final RemoteSweeper sweeper;
     private final OverdueObjectTracker overdueObjects = new OverdueObjectTracker();
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
 
@@ -75,21 +74,23 @@ public final class RemoteLogStateMachine {
 
     private long dueSinceMs = Long.MAX_VALUE;
     private OptionalLong expiredBelow = OptionalLong.empty();
+    private OptionalLong foldAtMs = OptionalLong.empty();
 
-    /** {@code random} makes keys unique. */
+    /** {@code random} makes keys unique, and spreads the sweeps of the partitions. */
     public RemoteLogStateMachine(
             RemoteLogRecord pointer, RemoteObjectKeys keys, RemoteLogLimits limits, LongSupplier random, long nowMs) {
         this.pointer = pointer;
         this.keys = keys;
         this.limits = limits;
         this.random = random;
-        this.collector = new RemoteGarbageCollector(keys, limits, nowMs);
+        this.sweeps = new RemoteSweepSchedule(keys, limits, random.getAsLong(), nowMs);
+        this.collector = new RemoteGarbageCollector(keys, limits, sweeps);
+        this.sweeper = new RemoteSweeper(keys, limits, sweeps, collector);
     }
 
     /** Takes one event; appends what is to be done to {@code effects}. */
     public void on(RemoteLogEvent event, long nowMs, List<RemoteLogEffect> effects) {
         if (event instanceof RemoteLogEvent.Tick tick) {
-
             inheritedEnd =
                     Math.min(inheritedEnd, tick.log().segments().getLast().nextOffset());
             applyPointer(tick.pointer(), nowMs);
@@ -98,11 +99,17 @@ public final class RemoteLogStateMachine {
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
             if (inFlight instanceof InFlight.Nothing) {
-                cleanUp(nowMs).or(() -> advance(policy, nowMs)).ifPresent(effect -> {
+                settle(nowMs);
+                collector.deletion(nowMs).or(() -> advance(policy, nowMs)).ifPresent(effect -> {
                     inFlight = new InFlight.Awaiting(effect);
                     effects.add(effect);
                 });
             }
+            if (!needsManifest() && !(phase instanceof ManifestLost)) {
+                sweeper.begin(pointer, entries(), nowMs).ifPresent(effects::add);
+            }
+        } else if (event instanceof RemoteLogEvent.SweepResult result) {
+            sweeper.on(result, pointer, entries(), nowMs).ifPresent(effects::add);
         } else {
             if (inFlight instanceof InFlight.Awaiting(RemoteLogEffect effect)) {
                 onResult(effect, event, nowMs);
@@ -140,7 +147,7 @@ public final class RemoteLogStateMachine {
             manifest = change.manifest().map(RemoteLogEffect.StoreManifest::manifest);
         } else {
             // A restore has set the pointer, or the quorum has when uploads were turned off.
-            forgetManifest(nowMs);
+            forgetManifest();
         }
         pointer = committed;
         phase = new Idle();
@@ -150,9 +157,10 @@ public final class RemoteLogStateMachine {
         backoff.succeeded();
     }
 
-    private void forgetManifest(long nowMs) {
+    private void forgetManifest() {
         manifest = Optional.empty();
-        collector.forget(nowMs);
+        collector.forget();
+        sweeper.cancel();
         overdueObjects.reset();
     }
 
@@ -160,37 +168,27 @@ public final class RemoteLogStateMachine {
         if (pointer.hasManifest()) {
             collector.discard(pointer.manifestKey(), nowMs);
         }
-        if (next.isEmpty()) {
-            collector.sweepSoon(nowMs);
-            return;
+        if (next.isEmpty() || needsManifest()) {
+            // All objects are dropped, or a lost manifest is replaced.
+            sweeps.requestAll();
         }
-        Set<String> kept = keysOf(next.get().manifest().entries());
-        next.get().page().ifPresent(page -> kept.addAll(keysOf(page.objects())));
-        for (RemoteObject entry : entries()) {
-            if (!kept.contains(entry.key())) {
-                collector.discard(entry.key(), nowMs);
-                if (entry.isPage()) {
-                    collector.sweepSoon(nowMs);
-                }
-            }
-        }
+        next.ifPresent(stored -> collector.committed(entries(), stored, nowMs));
     }
 
     private List<RemoteObject> entries() {
         return manifest.map(RemoteManifest::entries).orElse(List.of());
     }
 
-    private static Set<String> keysOf(List<RemoteObject> entries) {
-        return entries.stream().map(RemoteObject::key).collect(Collectors.toCollection(HashSet::new));
-    }
-
     // ---- decisions
 
-    private Optional<RemoteLogEffect> cleanUp(long nowMs) {
-        boolean isSettled = phase instanceof Idle && !needsManifest();
-        return isSettled && collector.isSweepDue(nowMs)
-                ? Optional.of(new RemoteLogEffect.ListKeys(keys.prefix(), entries()))
-                : collector.deletion(nowMs);
+    /** Between two changes, gives up the keys that were not committed, and acts on a page that a sweep found lost. */
+    private void settle(long nowMs) {
+        if (phase instanceof Idle) {
+            collector.discardUncommitted(nowMs);
+            if (sweeper.takeLostPage(entries()) && searchBackoff.isOver(nowMs)) {
+                phase = new ManifestLost();
+            }
+        }
     }
 
     private boolean needsManifest() {
@@ -214,7 +212,7 @@ public final class RemoteLogStateMachine {
         }
         if (!pointer.hasManifest() && !policy.copies()) {
             // The replica has its ordinary retention again, and a first commit would bring deleted records back.
-            abandon(nowMs);
+            abandon();
             return Optional.empty();
         }
         OptionalLong start = hasFailed ? policy.startBeyondAllObjects() : OptionalLong.empty();
@@ -227,15 +225,16 @@ public final class RemoteLogStateMachine {
                 needsManifest()
                         ? Optional.of(new RemoteLogEffect.LoadManifest(pointer.manifestKey()))
                         : begin(policy, nowMs);
-            case ManifestLost lost -> Optional.of(searchObjects(nowMs));
+            // The search could take an object that a sweep is deleting.
+            case ManifestLost lost -> sweeper.isDeleting() ? Optional.empty() : Optional.of(searchObjects());
             case Building building -> continueBuilding(building, policy, nowMs);
             case Changing change -> change.manifest().map(RemoteLogEffect.class::cast);
         };
     }
 
-    private RemoteLogEffect searchObjects(long nowMs) {
+    private RemoteLogEffect searchObjects() {
         phase = new Idle();
-        forgetManifest(nowMs);
+        forgetManifest();
         return new RemoteLogEffect.FindObjects(keys.prefix(), pointer.extent());
     }
 
@@ -255,8 +254,10 @@ public final class RemoteLogStateMachine {
         boolean isBucketOutdated = manifest.map(
                         stored -> !stored.topic().equals(policy.tick().topic()))
                 .orElse(pointer.extent().startOffset() > 0);
-        if (isBucketOutdated || policy.startOffset(present) > present.startOffset()) {
-            return Optional.of(propose(present, policy, nowMs));
+        if (isBucketOutdated
+                || policy.startOffset(present) > present.startOffset()
+                || isFoldDue(present, policy, nowMs)) {
+            return Optional.of(propose(present, policy));
         }
         if (!entries().isEmpty() && entries().getFirst().isPage()) {
             return Optional.of(new RemoteLogEffect.LoadPage(entries().getFirst()));
@@ -280,24 +281,38 @@ public final class RemoteLogStateMachine {
             long endOffset = present.isBackup() ? log.stableOffset() : present.endOffset() + 1;
             return Optional.of(upload(new Building(present, endOffset), log));
         }
-        return policy.tick().isTailPending() ? finishTail(present, policy, nowMs) : Optional.empty();
+        return policy.tick().isTailPending() ? finishTail(present, policy) : Optional.empty();
+    }
+
+    /**
+     * Each change folds its manifest, but a quiet partition may have inherited one that is not folded. After an upgrade
+     * that is true of all partitions at once, so each waits for a random time, and uploads do not queue behind them.
+     */
+    private boolean isFoldDue(RemoteManifestBuilder present, RemoteUploadPolicy policy, long nowMs) {
+        if (!present.isFoldDue(limits.pageEntries(), policy.pageLevelMax())) {
+            foldAtMs = OptionalLong.empty();
+        } else if (foldAtMs.isEmpty()) {
+            foldAtMs = OptionalLong.of(nowMs + Math.floorMod(random.getAsLong(), limits.foldDelayMsMax()));
+        }
+        return foldAtMs.isPresent() && nowMs >= foldAtMs.getAsLong();
     }
 
     private Optional<RemoteLogEffect> eraseOverdue(RemoteObject first, RemoteUploadPolicy policy, long nowMs) {
         long start = pointer.extent().startOffset();
         return overdueObjects.isTrimDue(first, start)
-                ? Optional.of(new RemoteLogEffect.Trim(keys.trimmedKey(start, random.getAsLong()), first, start))
+                ? Optional.of(new RemoteLogEffect.Trim(
+                        collector.reserve(keys.trimmedKey(start, random.getAsLong())), first, start))
                 : overdueObjects.search(first, policy.tick(), nowMs);
     }
 
     /** Uploads end below uncommitted records and open transactions. So both have ended once they reach the log's end. */
-    private Optional<RemoteLogEffect> finishTail(RemoteManifestBuilder present, RemoteUploadPolicy policy, long nowMs) {
+    private Optional<RemoteLogEffect> finishTail(RemoteManifestBuilder present, RemoteUploadPolicy policy) {
         long endOffset = policy.tick().log().segments().getLast().nextOffset();
         if (pointer.extent().endOffset() >= endOffset) {
             return Optional.of(new RemoteLogEffect.ConfirmTail());
         }
         // A log whose records have all expired has nothing to upload but the offset at which it continues.
-        return present.endOffset() >= endOffset ? Optional.of(propose(present, policy, nowMs)) : Optional.empty();
+        return present.endOffset() >= endOffset ? Optional.of(propose(present, policy)) : Optional.empty();
     }
 
     private RemoteManifestBuilder emptyBuilder(RemoteUploadPolicy policy) {
@@ -332,7 +347,7 @@ public final class RemoteLogStateMachine {
                 && (builder.isBackup() != policy.wantsBackup()
                         || builder.mayMissTombstone(builder.entries().getLast().baseOffset(), log));
         if (isInvalid) {
-            abandon(nowMs);
+            abandon();
             backoff.failed(nowMs);
             return Optional.empty();
         }
@@ -343,35 +358,31 @@ public final class RemoteLogStateMachine {
         return Optional.of(
                 builder.endOffset() < building.endOffset() || isOvertaken
                         ? upload(building, log)
-                        : propose(builder, policy, nowMs));
+                        : propose(builder, policy));
     }
 
-    private RemoteLogEffect propose(RemoteManifestBuilder next, RemoteUploadPolicy policy, long nowMs) {
-        Set<String> dropped = keysOf(next.entries());
+    private RemoteLogEffect propose(RemoteManifestBuilder next, RemoteUploadPolicy policy) {
         next.startAt(policy.startOffset(next));
-        dropped.removeAll(keysOf(next.entries()));
-        if (!keysOf(entries()).containsAll(dropped)) {
-            // An object has expired before any manifest named it.
-            collector.sweepSoon(nowMs);
-        }
-        var page = next.fold(limits.pageEntries(), first -> newKey(RemoteObjectKeys.PAGE, first.baseOffset()));
+        List<RemoteLogEffect.StoreManifest.Page> pages = next.fold(
+                limits.pageEntries(),
+                policy.pageLevelMax(),
+                first -> newKey(RemoteObjectKeys.PAGE, first.baseOffset()));
         RemoteManifest finished = next.build(pointer, policy.tick().topic());
         String key = newKey(RemoteObjectKeys.MANIFEST, finished.generation());
-        RemoteLogEffect.StoreManifest store = new RemoteLogEffect.StoreManifest(key, finished, page);
+        RemoteLogEffect.StoreManifest store = new RemoteLogEffect.StoreManifest(key, finished, pages);
         phase = new Storing(finished.pointer(key), store);
         return store;
     }
 
     /** Gives up what has not been proposed to the quorum. */
-    private void abandon(long nowMs) {
+    private void abandon() {
         if (phase instanceof Building || phase instanceof Storing) {
-            collector.sweepSoon(nowMs);
             phase = new Idle();
         }
     }
 
     private String newKey(String kind, long number) {
-        return keys.key(kind, number, random.getAsLong());
+        return collector.reserve(keys.key(kind, number, random.getAsLong()));
     }
 
     // ---- results
@@ -381,6 +392,7 @@ public final class RemoteLogStateMachine {
             case RemoteLogEvent.ManifestLoaded loaded -> manifest = Optional.of(loaded.manifest());
             case RemoteLogEvent.PageLoaded loaded -> {
                 RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
+                collector.unfolded(entries().getFirst(), loaded.objects());
                 builder.unfold(loaded.objects());
                 phase = new Building(builder, 0);
             }
@@ -394,16 +406,9 @@ public final class RemoteLogStateMachine {
             case RemoteLogEvent.ObjectsFound found -> {
                 phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0);
                 searchBackoff.succeeded();
-                collector.sweepSoon(nowMs);
             }
             case RemoteLogEvent.Uploaded uploaded ->
                 ((Building) phase).builder().append(uploaded.object(), uploaded.epochs());
-            case RemoteLogEvent.KeysListed listed -> {
-                Set<String> named = keysOf(listed.objects());
-                named.addAll(keysOf(entries()));
-                named.add(pointer.manifestKey());
-                collector.swept(listed.keys(), named, nowMs);
-            }
             case RemoteLogEvent.Succeeded done -> {
                 if (phase instanceof Storing storing && effect instanceof RemoteLogEffect.StoreManifest) {
                     phase = new Committing(storing.pointer(), storing.manifest());
@@ -422,24 +427,25 @@ public final class RemoteLogStateMachine {
                 }
             }
             case RemoteLogEvent.Tick tick -> throw new IllegalArgumentException("a look is no answer");
+            case RemoteLogEvent.SweepResult swept -> throw new IllegalArgumentException("a sweep has its own results");
         }
     }
 
     private void failed(RemoteLogEffect effect, long nowMs) {
-        if (effect instanceof RemoteLogEffect.ListKeys || effect instanceof RemoteLogEffect.Delete) {
+        if (effect instanceof RemoteLogEffect.Delete) {
             // Uploads continue, for example if the credentials lack permission to delete.
             collector.failed(nowMs);
             return;
         }
         if (effect instanceof RemoteLogEffect.FindOverdue || effect instanceof RemoteLogEffect.Trim) {
-            // A damaged object stops no uploads, and still expires whole. The daily sweep finds a copy that was stored.
+            // A damaged object stops no uploads, and still expires whole.
             overdueObjects.failed(nowMs);
             return;
         }
         backoff.failed(nowMs);
         hasFailed = !(effect instanceof RemoteLogEffect.Commit);
         if (effect instanceof RemoteLogEffect.Upload) {
-            abandon(nowMs);
+            abandon();
         }
     }
 }

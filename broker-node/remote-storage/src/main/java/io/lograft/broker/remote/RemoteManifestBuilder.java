@@ -2,6 +2,7 @@ package io.lograft.broker.remote;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.remote.RemoteLogEffect.StoreManifest.Page;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.MetadataRecord;
@@ -9,11 +10,14 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Builds a partition's next manifest, the list of its objects in remote storage. */
 final class RemoteManifestBuilder {
+    /** The entries from one index to below another. */
+    private record Span(int from, int to) {}
+
     private final List<RemoteObject> entries = new ArrayList<>();
     private final List<EpochStart> epochs = new ArrayList<>();
     private final boolean isBackup;
@@ -100,28 +104,75 @@ final class RemoteManifestBuilder {
         entries.set(0, trimmed);
     }
 
-    /** Puts the objects of the first entry, a page, in its place. */
+    /** Puts the entries of the first entry, a page, in its place. */
     void unfold(List<RemoteObject> objects) {
         entries.removeFirst();
         entries.addAll(0, objects);
         startAt(startOffset);
     }
 
+    /** Returns true if {@link #fold} would write a page. */
+    boolean isFoldDue(int pageEntries, int levelMax) {
+        return IntStream.range(0, levelMax)
+                .takeWhile(this::hasLevel)
+                .anyMatch(level -> !foldable(level, pageEntries).isEmpty());
+    }
+
     /**
-     * Moves the newest objects but the last to a page, if there are enough. The oldest objects stay in the manifest
-     * too, so that they can expire one by one.
+     * Moves entries to new pages, so that at most twice {@code pageEntries} of each level stay in the manifest.
+     *
+     * @param levelMax the highest {@link RemoteObject#level} that a new page may have
      */
-    Optional<RemoteLogEffect.StoreManifest.Page> fold(int pageEntries, Function<RemoteObject, String> keyOfPage) {
-        long loose =
-                entries.reversed().stream().takeWhile(entry -> !entry.isPage()).count();
-        if (loose <= (loose == entries.size() ? 2L * pageEntries : pageEntries)) {
-            return Optional.empty();
+    List<Page> fold(int pageEntries, int levelMax, Function<RemoteObject, String> keyOfPage) {
+        List<Page> pages = new ArrayList<>();
+        for (int level = 0; level < levelMax && hasLevel(level); level++) {
+            for (Span span : foldable(level, pageEntries).reversed()) {
+                List<RemoteObject> folded = entries.subList(span.from(), span.to());
+                Page page = new Page(keyOfPage.apply(folded.getFirst()), List.copyOf(folded));
+                folded.clear();
+                folded.add(RemoteObject.page(page.key(), page.entries()));
+                pages.add(page);
+            }
         }
-        List<RemoteObject> folded = entries.subList(entries.size() - 1 - pageEntries, entries.size() - 1);
-        var page = new RemoteLogEffect.StoreManifest.Page(keyOfPage.apply(folded.getFirst()), List.copyOf(folded));
-        folded.clear();
-        folded.add(RemoteObject.page(page.key(), page.objects()));
-        return Optional.of(page);
+        return pages;
+    }
+
+    private boolean hasLevel(int level) {
+        return entries.stream().anyMatch(entry -> entry.level() >= level);
+    }
+
+    /**
+     * Returns the entries of a level that make new pages. The last entry stays in the manifest. The oldest entries of
+     * each level stay too, so that they can expire one by one. Only entries that cannot get more neighbours of their
+     * level make a page that is not full.
+     */
+    private List<Span> foldable(int level, int pageEntries) {
+        List<Span> spans = new ArrayList<>();
+        for (Span run : runsOf(level)) {
+            boolean isOldest = run.from() == 0 || entries.get(run.from() - 1).level() < level;
+            boolean isClosed = entries.get(run.to()).level() > level;
+            for (int from = run.from() + (isOldest ? pageEntries : 0); from < run.to(); from += pageEntries) {
+                if (isClosed || from + pageEntries <= run.to()) {
+                    spans.add(new Span(from, Math.min(from + pageEntries, run.to())));
+                }
+            }
+        }
+        return spans;
+    }
+
+    /** Returns the runs of neighbouring entries that have this level, without the last entry of the manifest. */
+    private List<Span> runsOf(int level) {
+        List<Span> runs = new ArrayList<>();
+        int from = 0;
+        for (int at = 0; at < entries.size(); at++) {
+            if (at == entries.size() - 1 || entries.get(at).level() != level) {
+                if (at > from) {
+                    runs.add(new Span(from, at));
+                }
+                from = at + 1;
+            }
+        }
+        return runs;
     }
 
     RemoteManifest build(MetadataRecord.RemoteLogRecord present, RemoteManifest.Topic topic) {

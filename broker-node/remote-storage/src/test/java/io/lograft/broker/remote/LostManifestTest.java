@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader that finds the manifest or one of its pages missing or damaged. */
 final class LostManifestTest {
@@ -66,6 +68,21 @@ final class LostManifestTest {
     void missingPagesAreReplacedByTheirObjects() {
         upload(200);
         broker.store.objects.keySet().removeIf(key -> key.endsWith(RemoteObjectKeys.PAGE));
+
+        assertUploadsGoOn(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMissingPageOfPagesOrOneOfItsPagesIsReplaced(boolean isPageOfPages) {
+        upload(600);
+        RemoteObject upper = broker.downloads()
+                .pagesOfPages(broker.pointer().manifestKey())
+                .join()
+                .getLast();
+        RemoteObject lost =
+                isPageOfPages ? upper : broker.downloads().page(upper).join().getLast();
+        broker.store.objects.remove(lost.key());
 
         assertUploadsGoOn(0);
     }

@@ -3,46 +3,56 @@ package io.lograft.broker.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.format.RemoteObjectKeys;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** More objects expire than a leader remembers, as happens while it lacks the right to delete. */
+/** What a leader deletes by itself, and what it leaves to a sweep. */
 final class RemoteGarbageCollectorTest {
     private static final long DELAY_MS = 5_000;
-    private static final long SWEEP_INTERVAL_MS = 86_400_000;
+    private static final RemoteLogLimits LIMITS = new RemoteLogLimits(1024, 3, DELAY_MS, 86_400_000);
 
     private final RemoteObjectKeys keys = new RemoteObjectKeys("cluster/topic/0/", 0);
-    private final RemoteGarbageCollector collector =
-            new RemoteGarbageCollector(keys, new RemoteLogLimits(1024, 3, DELAY_MS, SWEEP_INTERVAL_MS), 0);
+    private final RemoteSweepSchedule sweeps = new RemoteSweepSchedule(keys, LIMITS, 3_600_000, 0);
+    private final RemoteGarbageCollector collector = new RemoteGarbageCollector(keys, LIMITS, sweeps);
 
-    /** Returns the keys that the sweeper deletes at this time. */
-    private List<String> deleteDue(long nowMs) {
-        List<String> deleted = new ArrayList<>();
-        for (var due = collector.deletion(nowMs); due.isPresent(); due = collector.deletion(nowMs)) {
-            List<String> batch = ((RemoteLogEffect.Delete) due.get()).keys();
-            deleted.addAll(batch);
-            collector.deleted(batch);
-        }
-        return deleted;
-    }
-
+    /** That happens while a leader lacks the right to delete. */
     @Test
-    void keysBeyondTheLimitAreForgottenAndFoundByAnEarlySweep() {
-        List<String> expired = IntStream.range(0, RemoteGarbageCollector.KEYS_MAX + 500)
-                .mapToObj(offset -> keys.key(RemoteObjectKeys.OBJECT, offset, 7))
+    void keysBeyondTheLimitAreLeftToASweepOfTheirRange() {
+        int limit = RemoteGarbageCollector.KEYS_MAX;
+        List<String> expired = IntStream.range(0, limit + 500)
+                .mapToObj(at -> keys.key(RemoteObjectKeys.OBJECT, 10L * at, 7))
                 .toList();
-        List<String> forgotten = expired.subList(RemoteGarbageCollector.KEYS_MAX, expired.size());
-        collector.swept(List.of(), Set.of(), 0);
 
         expired.forEach(key -> collector.discard(key, 0));
 
-        assertThat(collector.isSweepDue(DELAY_MS)).isFalse();
-        assertThat(deleteDue(DELAY_MS)).isEqualTo(expired.subList(0, RemoteGarbageCollector.KEYS_MAX));
-        assertThat(collector.isSweepDue(DELAY_MS)).isTrue();
-        collector.swept(forgotten, Set.of(), DELAY_MS);
-        assertThat(deleteDue(2 * DELAY_MS)).isEqualTo(forgotten);
+        assertThat(sweeps.next(0)).isEmpty();
+        assertThat(sweeps.isDelayed(10L * limit)).isTrue();
+        assertThat(collector.deletion(DELAY_MS)).contains(new RemoteLogEffect.Delete(expired.subList(0, limit)));
+        RemoteSweepCursor sweep = sweeps.next(DELAY_MS).orElseThrow();
+        assertThat(IntStream.range(0, limit + 600).filter(at -> sweep.covers(10L * at)))
+                .isEqualTo(IntStream.range(limit, limit + 500).boxed().toList());
+        assertThat(sweeps.isDelayed(10L * limit)).isFalse();
+    }
+
+    @Test
+    void aKeyThatIsBeingWrittenIsKeptUntilItsChangeIsGivenUp() {
+        String key = collector.reserve(keys.key(RemoteObjectKeys.OBJECT, 5, 7));
+
+        assertThat(collector.tracks(key + ".part")).isTrue();
+        assertThat(collector.deletion(DELAY_MS)).isEmpty();
+        collector.discardUncommitted(DELAY_MS);
+        assertThat(collector.deletion(2 * DELAY_MS)).contains(new RemoteLogEffect.Delete(List.of(key)));
+    }
+
+    @Test
+    void aPointerFromOutsideMayReferenceAnyKey() {
+        collector.reserve(keys.key(RemoteObjectKeys.OBJECT, 5, 7));
+        collector.discard(keys.key(RemoteObjectKeys.OBJECT, 1, 7), 0);
+
+        collector.forget();
+        collector.discardUncommitted(0);
+
+        assertThat(collector.deletion(DELAY_MS)).isEmpty();
     }
 }

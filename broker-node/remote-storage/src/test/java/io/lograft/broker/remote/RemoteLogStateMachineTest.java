@@ -66,7 +66,7 @@ final class RemoteLogStateMachineTest {
                 AppendTimes.NONE,
                 LogConfig.DEFAULTS.rollAgeMs());
         List<RemoteLogEffect> effects = new ArrayList<>();
-        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false), 0, effects);
+        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false, true), 0, effects);
         return effects;
     }
 
@@ -89,7 +89,7 @@ final class RemoteLogStateMachineTest {
                     AppendTimes.NONE,
                     LogConfig.DEFAULTS.rollAgeMs());
             List<RemoteLogEffect> effects = new ArrayList<>();
-            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false), 0, effects);
+            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false, true), 0, effects);
 
             assertThat(leader.expiredBelow()).hasValue(LOG_END);
             assertThat(effects.getFirst())

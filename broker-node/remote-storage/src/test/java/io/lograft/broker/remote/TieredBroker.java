@@ -30,6 +30,7 @@ import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
+import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
@@ -106,6 +107,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /**
@@ -125,7 +127,7 @@ public final class TieredBroker implements Clock {
 
     private static final BrokerRef SELF = new BrokerRef(new BrokerId(1), 1);
 
-    public final MemoryStore store = new MemoryStore();
+    public final MemoryStore store;
 
     /** While it is set, the store's calls wait in {@link #stalled}. */
     public boolean isStalling;
@@ -143,6 +145,7 @@ public final class TieredBroker implements Clock {
 
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> hasWork(true));
     private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
+    private final ObjectStore front;
     private final RemoteLogScheduler logs;
     private final RemoteLogReader reads;
     private final LeaderOffsetLookup offsets;
@@ -172,16 +175,38 @@ public final class TieredBroker implements Clock {
 
     public TieredBroker(
             long uploadBytesPerSecond, RemoteTransferRateLimiter downloads, int objectBytes, String... settings) {
-        this.objectBytes = objectBytes;
+        this(
+                new MemoryStore(),
+                UnaryOperator.identity(),
+                smallLimits(objectBytes),
+                uploadBytesPerSecond,
+                downloads,
+                settings);
+    }
+
+    /** The broker calls {@code front}, which keeps what is written in {@code written}. */
+    public TieredBroker(MemoryStore written, ObjectStore front, RemoteLogLimits limits, String... settings) {
+        this(written, direct -> front, limits, Long.MAX_VALUE, RemoteTransferRateLimiter.unlimited(), settings);
+    }
+
+    private TieredBroker(
+            MemoryStore store,
+            UnaryOperator<ObjectStore> front,
+            RemoteLogLimits limits,
+            long uploadBytesPerSecond,
+            RemoteTransferRateLimiter downloads,
+            String... settings) {
+        this.store = store;
+        this.front = front.apply(store);
+        this.objectBytes = limits.objectBytes();
         AsyncObjectStore calls = new ThreadedAsyncObjectStore(
-                store,
+                this.front,
                 call -> (isStalling ? (Executor) stalled::add : loop).execute(call),
                 new ThreadedAsyncObjectStore.Counts());
         logs = new RemoteLogScheduler(
                 new RemoteStorageContext(
                         () -> SELF, () -> image, this::propose, registry, calls, loop, loop, new Random(1)::nextLong),
-                new RemoteLogScheduler.Settings(
-                        new RemoteLogLimits(objectBytes, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
+                new RemoteLogScheduler.Settings(limits, uploadBytesPerSecond, 20_000, 86_400_000),
                 id -> StateMachineInterceptor.none());
         reads = new RemoteLogReader(calls, 4 << 20, downloads, loop);
         PartitionLeaderLookup leaderLookup = id -> new PartitionLeaderLookup.NotLeaderError(
@@ -211,6 +236,10 @@ public final class TieredBroker implements Clock {
                 ledIn(0)));
         logs.start(newTaskRunner());
         settle();
+    }
+
+    private static RemoteLogLimits smallLimits(int objectBytes) {
+        return new RemoteLogLimits(objectBytes, 3, 5_000, 60_000);
     }
 
     private void hasWork(boolean has) {
@@ -595,7 +624,7 @@ public final class TieredBroker implements Clock {
 
     RemoteObjectDownloader downloads() {
         return new RemoteObjectDownloader(
-                new ThreadedAsyncObjectStore(store, Runnable::run, new ThreadedAsyncObjectStore.Counts()));
+                new ThreadedAsyncObjectStore(front, Runnable::run, new ThreadedAsyncObjectStore.Counts()));
     }
 
     public RemoteManifest manifest() {
@@ -611,6 +640,7 @@ public final class TieredBroker implements Clock {
         pass(90_000);
         Set<String> named = new TreeSet<>(Set.of(pointer().manifestKey()));
         manifest().entries().forEach(entry -> named.add(entry.key()));
+        downloads().pagesOfPages(pointer().manifestKey()).join().forEach(page -> named.add(page.key()));
         List<RemoteObject> objects = objects();
         objects.forEach(object -> named.add(object.key()));
         assertThat(store.objects.keySet()).containsExactlyElementsOf(named);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param tombstonesNeededFrom used when a compacted log is backed up: only tombstones at or above this offset can
  *     delete a record that is already uploaded
  * @param entries data objects and pages (lists of data objects), in offset order and without gaps from the start offset
- *     to the end. The last entry is never a page
+ *     to the end. The last entry is never a page. Only a manifest as it is stored has pages of pages
  */
 public record RemoteManifest(
         PartitionId id,
@@ -36,6 +36,10 @@ public record RemoteManifest(
 
     public RemoteManifest {
         entries = List.copyOf(entries);
+    }
+
+    RemoteManifest withEntries(List<RemoteObject> others) {
+        return new RemoteManifest(id, generation, topic, extent, tombstonesNeededFrom, others);
     }
 
     /** The record for the quorum, once this manifest is stored under a key. */

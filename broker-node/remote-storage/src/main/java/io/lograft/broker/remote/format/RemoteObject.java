@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * One entry of a partition's manifest, the list of its objects in remote storage. The entry describes either a data
  * object or a page. A data object holds record batches, followed by an index and producer state. A page is an object
- * that lists several data objects.
+ * that lists several data objects, or several pages.
  *
  * @param baseOffset the end offset of the previous entry. The first batch of a partition may begin below this offset
  * @param sizeBytes the size of the batches alone; for a page, the total over its data objects
- * @param indexBytes the size of the index; 0 for a page
+ * @param indexBytes the size of the index; for a page, the {@link #level} of its entries
  * @param producerBytes the size of the producer state; 0 for a page
  * @param maxTimestampMs the greatest timestamp of its records, -1 if there is none
  */
@@ -31,7 +31,7 @@ public record RemoteObject(
                 objects.getFirst().baseOffset,
                 objects.getLast().nextOffset,
                 objects.stream().mapToLong(RemoteObject::sizeBytes).sum(),
-                0,
+                objects.getFirst().level(),
                 0,
                 objects.stream().mapToLong(RemoteObject::maxTimestampMs).max().orElseThrow(),
                 objects.getLast().uploadedMs);
@@ -50,6 +50,15 @@ public record RemoteObject(
 
     public boolean isPage() {
         return key.endsWith(RemoteObjectKeys.PAGE);
+    }
+
+    /** Returns 0 for a data object, 1 for a page of data objects, 2 for a page of such pages, and so on. */
+    public int level() {
+        return isPage() ? indexBytes + 1 : 0;
+    }
+
+    public boolean isPageOfPages() {
+        return level() > 1;
     }
 
     public long producersPosition() {

@@ -7,18 +7,74 @@ import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Downloads and verifies a partition's data from remote storage: manifests (lists of uploaded objects), pages of those
  * lists, and each object's index and chunks of batches. Thread-safe.
  */
 public record RemoteObjectDownloader(AsyncObjectStore store) {
+    /** How many pages of pages are downloaded at a time. */
+    private static final int PARALLEL_PAGES_MAX = 16;
+
+    /** Downloads a manifest, and replaces its pages of pages with their entries. So each of its pages lists data objects. */
     public CompletableFuture<RemoteManifest> manifest(String key) {
+        return storedManifest(key)
+                .thenCompose(stored -> expand(stored.entries(), page -> {}).thenApply(stored::withEntries));
+    }
+
+    /** Downloads a manifest as it is stored. Its size is nearly the same for any length of history. */
+    public CompletableFuture<RemoteManifest> storedManifest(String key) {
         return decoded(store.get(key), bytes -> RemoteManifestCodec.decode(key, bytes));
+    }
+
+    /** Returns the pages that a manifest references, but that {@link #manifest} leaves out. */
+    public CompletableFuture<List<RemoteObject>> pagesOfPages(String manifestKey) {
+        List<RemoteObject> pages = new ArrayList<>();
+        return storedManifest(manifestKey)
+                .thenCompose(stored -> expand(stored.entries(), pages::add))
+                .thenApply(expanded -> pages);
+    }
+
+    private CompletableFuture<List<RemoteObject>> expand(List<RemoteObject> entries, Consumer<RemoteObject> replaced) {
+        Map<RemoteObject, CompletableFuture<List<RemoteObject>>> downloads = new LinkedHashMap<>();
+        entries.stream()
+                .filter(RemoteObject::isPageOfPages)
+                .limit(PARALLEL_PAGES_MAX)
+                .forEach(page -> downloads.put(page, matchingPage(page)));
+        if (downloads.isEmpty()) {
+            return CompletableFuture.completedFuture(entries);
+        }
+        downloads.keySet().forEach(replaced);
+        return CompletableFuture.allOf(downloads.values().toArray(CompletableFuture<?>[]::new))
+                .thenCompose(done -> expand(
+                        entries.stream()
+                                .flatMap(entry -> downloads.containsKey(entry)
+                                        ? downloads.get(entry).resultNow().stream()
+                                        : Stream.of(entry))
+                                .toList(),
+                        replaced));
+    }
+
+    /** Downloads a page, and reports it as damaged unless its entries have the offsets and the level that they should. */
+    public CompletableFuture<List<RemoteObject>> matchingPage(RemoteObject page) {
+        return decoded(store.get(page.key()), bytes -> {
+            List<RemoteObject> entries = RemoteManifestCodec.decodePage(page.key(), bytes);
+            if (entries.isEmpty()
+                    || entries.getFirst().baseOffset() != page.baseOffset()
+                    || entries.getLast().nextOffset() != page.nextOffset()
+                    || entries.stream().anyMatch(entry -> entry.level() != page.level() - 1)) {
+                throw ObjectStoreException.damaged(page.key(), "it does not match its entry in the manifest");
+            }
+            return entries;
+        });
     }
 
     public CompletableFuture<List<RemoteObject>> page(RemoteObject page) {
@@ -31,6 +87,10 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
 
     /** The objects of these entries, with each page replaced by those that it lists. One page at a time. */
     public CompletableFuture<List<RemoteObject>> objects(List<RemoteObject> entries) {
+        return expand(entries, page -> {}).thenCompose(this::objectsOfExpanded);
+    }
+
+    private CompletableFuture<List<RemoteObject>> objectsOfExpanded(List<RemoteObject> entries) {
         List<RemoteObject> objects = new ArrayList<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (RemoteObject entry : entries) {

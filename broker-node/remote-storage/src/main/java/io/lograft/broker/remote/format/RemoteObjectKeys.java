@@ -24,6 +24,8 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     public static final String MANIFEST = ".manifest";
 
+    private static final String UNFINISHED = ".part";
+
     private static final Pattern NAME =
             Pattern.compile("(?:.*/)?0(\\d{19})-(\\d{10})-\\p{XDigit}{16}(\\.log|\\.page|\\.manifest)(\\.part)?");
 
@@ -58,6 +60,16 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     public String key(String kind, long number, long random) {
         return String.format(Locale.ROOT, "%s%020d-%010d-%016x%s", prefix, number, leaderEpoch, random, kind);
+    }
+
+    /** Returns a text that sorts after all keys with a lower number, and before all others. */
+    public String before(long number) {
+        return String.format(Locale.ROOT, "%s%020d", prefix, number);
+    }
+
+    /** Returns the key that an unfinished write to a directory will have, or any other key as it is. */
+    public static String whole(String key) {
+        return key.endsWith(UNFINISHED) ? key.substring(0, key.length() - UNFINISHED.length()) : key;
     }
 
     /** Returns the key for the copy of an object without its expired records. */

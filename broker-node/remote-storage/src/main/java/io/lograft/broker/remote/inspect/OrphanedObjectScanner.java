@@ -57,6 +57,7 @@ final class OrphanedObjectScanner {
     private final RemoteObjectDownloader downloader;
     private final LastList manifest = new LastList();
     private final LastList page = new LastList();
+    private final LastList pagesOfPages = new LastList();
 
     OrphanedObjectScanner(BucketVerificationCallState step) {
         this.step = step;
@@ -117,7 +118,17 @@ final class OrphanedObjectScanner {
         if (key.equals(pointer.manifestKey()) || isInUse(name.get(), pointer, image)) {
             return false;
         }
-        return !pointer.hasManifest() || !mayBeReferenced(key, name.get().number(), pointer);
+        return !pointer.hasManifest()
+                || !(mayBeReferenced(key, name.get().number(), pointer) || mayBePageOfPages(key, pointer));
+    }
+
+    private boolean mayBePageOfPages(String key, RemoteLogRecord pointer) throws ObjectStoreException {
+        String manifestKey = pointer.manifestKey();
+        return key.endsWith(RemoteObjectKeys.PAGE)
+                && pagesOfPages
+                        .of(manifestKey, () -> ObjectStoreRequestAwaiter.await(downloader.pagesOfPages(manifestKey)))
+                        .map(all -> all.stream().anyMatch(entry -> entry.key().equals(key)))
+                        .orElse(true);
     }
 
     /** The present leader is about to commit it, or has just replaced it with a newer manifest. */

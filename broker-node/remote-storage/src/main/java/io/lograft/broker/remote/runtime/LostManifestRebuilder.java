@@ -92,7 +92,9 @@ final class LostManifestRebuilder {
                     && name.number() > extent.startOffset()) {
                 // A page that holds the start may have been unfolded, and be about to be deleted.
                 done = done.thenCompose(before -> RemoteObjectDownloader.unlessLost(page(listed.key())))
-                        .thenAccept(page -> page.ifPresent(entry -> pagesByEnd.put(entry.nextOffset(), entry)));
+                        // A page of pages may list one that is lost.
+                        .thenAccept(page -> page.filter(entry -> !entry.isPageOfPages())
+                                .ifPresent(entry -> pagesByEnd.put(entry.nextOffset(), entry)));
             }
         }
         return done;

@@ -43,12 +43,16 @@ final class RemoteLogRuntime {
     private final RemoteStorageContext context;
     private final RemoteLogStateMachine core;
     private final RemoteUploadQueue uploads;
+    private final RemoteSweepQueue sweeps;
     private final RemoteStorageLeaderCatchUp catchUp;
     private final StateMachineDriver<RemoteLogEvent, RemoteLogEffect> driver;
     private boolean isSnapshotPending;
 
     /** True if an effect completed while a snapshot was pending, so that the snapshot may predate it. */
     private boolean isSnapshotOutdated;
+
+    /** The requests of the sweep's present step. */
+    private int sweepRequestCount;
 
     private boolean isStopped;
     private long warnAtMs = Long.MIN_VALUE;
@@ -58,11 +62,13 @@ final class RemoteLogRuntime {
             TieredLeaderPartition partition,
             RemoteLogStateMachine core,
             RemoteUploadQueue uploads,
+            RemoteSweepQueue sweeps,
             StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> interceptor) {
         this.partition = partition;
         this.context = partition.context();
         this.core = core;
         this.uploads = uploads;
+        this.sweeps = sweeps;
         this.catchUp = new RemoteStorageLeaderCatchUp(partition, this::warn);
         this.driver = new StateMachineDriver<>(
                 core::on,
@@ -135,7 +141,8 @@ final class RemoteLogRuntime {
                             BackedUpRetentionSettings.withDefaults(topic.ownSettings(), log.cleanup())),
                     context.loop().clock().wallMs(),
                     deleted.filter(marker -> !marker.hasTail(partition.id().partition()))
-                            .isPresent()));
+                            .isPresent(),
+                    image.supports(Feature.NESTED_PAGES)));
             core.expiredBelow()
                     .ifPresent(offset -> partition
                             .replica()
@@ -144,6 +151,40 @@ final class RemoteLogRuntime {
     }
 
     private void execute(RemoteLogEffect effect) {
+        switch (effect) {
+            case RemoteLogEffect.ListKeys first -> sweeps.add(() -> beginSweepStep(first));
+            case RemoteLogEffect.SweepRequest next -> sweep(next);
+            default -> change(effect);
+        }
+    }
+
+    private void beginSweepStep(RemoteLogEffect.ListKeys first) {
+        sweepRequestCount = 0;
+        if (isStopped) {
+            sweeps.endTurn(0);
+        } else {
+            sweep(first);
+        }
+    }
+
+    private void sweep(RemoteLogEffect.SweepRequest request) {
+        sweepRequestCount++;
+        context.when(resultOf(request), (result, failure) -> {
+            int countBefore = sweepRequestCount;
+            if (failure == null) {
+                driver.on(result);
+            } else {
+                warn(failure);
+                driver.on(new RemoteLogEvent.SweepFailed(ObjectStoreException.isLoss(failure)));
+            }
+            if (sweepRequestCount == countBefore) {
+                sweeps.endTurn(sweepRequestCount);
+                tick();
+            }
+        });
+    }
+
+    private void change(RemoteLogEffect effect) {
         context.when(resultOf(effect), (result, failure) -> {
             if (failure == null) {
                 driver.on(result);
@@ -161,22 +202,17 @@ final class RemoteLogRuntime {
         RemoteObjectDownloader downloader = context.downloads();
         return switch (effect) {
             case RemoteLogEffect.LoadManifest load ->
-                downloader.manifest(load.key()).thenApply(RemoteLogEvent.ManifestLoaded::new);
+                downloader.storedManifest(load.key()).thenApply(RemoteLogEvent.ManifestLoaded::new);
             case RemoteLogEffect.LoadPage load ->
                 downloader.page(load.page()).thenApply(RemoteLogEvent.PageLoaded::new);
-            case RemoteLogEffect.FindObjects find -> findObjects(find);
+            case RemoteLogEffect.FindObjects find -> findObjectsInTurn(find);
             case RemoteLogEffect.Upload upload -> uploads.add(partition, upload);
             case RemoteLogEffect.FindOverdue find ->
                 context.image().get().supports(Feature.TRIMMED_OBJECTS)
                         ? uploads.add(find)
                         : CompletableFuture.completedFuture(new RemoteLogEvent.OverdueFound(0));
             case RemoteLogEffect.Trim trim -> uploads.add(trim);
-            case RemoteLogEffect.StoreManifest store ->
-                store.page()
-                        .map(page -> put(page.key(), RemoteManifestCodec.encodePage(page.objects())))
-                        .orElseGet(() -> CompletableFuture.completedFuture(null))
-                        .thenCompose(done -> put(store.key(), RemoteManifestCodec.encode(store.manifest())))
-                        .thenApply(done -> SUCCEEDED);
+            case RemoteLogEffect.StoreManifest store -> storeManifest(store).thenApply(done -> SUCCEEDED);
             case RemoteLogEffect.Commit commit ->
                 context.submit(new MetadataCommand.CommitRemoteLog(
                                 context.self().get(), partition.leaderEpoch(), commit.pointer()))
@@ -185,17 +221,36 @@ final class RemoteLogRuntime {
                 context.submit(new MetadataCommand.ConfirmTail(
                                 context.self().get(), partition.leaderEpoch(), partition.id()))
                         .thenApply(done -> SUCCEEDED);
-            case RemoteLogEffect.ListKeys list ->
-                context.store()
-                        .listAll(list.prefix())
-                        .thenApply(listed ->
-                                listed.stream().map(ObjectStore.Listed::key).toList())
-                        .thenCompose(keys -> downloader
-                                .objects(list.entries())
-                                .thenApply(objects -> new RemoteLogEvent.KeysListed(keys, objects)));
             case RemoteLogEffect.Delete delete ->
                 context.store().delete(delete.keys()).thenApply(done -> SUCCEEDED);
+            case RemoteLogEffect.ListKeys list ->
+                context.store()
+                        .list(list.prefix(), list.afterKey())
+                        .thenApply(listed -> new RemoteLogEvent.KeysListed(
+                                listed.stream().map(ObjectStore.Listed::key).toList()));
+            case RemoteLogEffect.LoadSweptPage load ->
+                downloader.matchingPage(load.page()).thenApply(RemoteLogEvent.SweptPageLoaded::new);
+            case RemoteLogEffect.DeleteLeftovers delete ->
+                context.store().delete(delete.keys()).thenApply(done -> new RemoteLogEvent.LeftoversDeleted());
         };
+    }
+
+    private CompletableFuture<Void> storeManifest(RemoteLogEffect.StoreManifest store) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (RemoteLogEffect.StoreManifest.Page page : store.pages()) {
+            done = done.thenCompose(before -> put(page.key(), RemoteManifestCodec.encodePage(page.entries())));
+        }
+        return done.thenCompose(before -> put(store.key(), RemoteManifestCodec.encode(store.manifest())));
+    }
+
+    /** A search holds all keys of the partition in memory, so it takes a turn like a step of a sweep. */
+    private CompletableFuture<RemoteLogEvent> findObjectsInTurn(RemoteLogEffect.FindObjects find) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<RemoteLogEvent> found = turn.thenCompose(
+                begun -> isStopped ? RemoteStorageContext.failure("the leadership has ended") : findObjects(find));
+        context.when(found, (result, failure) -> sweeps.endTurn(1));
+        sweeps.add(() -> turn.complete(null));
+        return found;
     }
 
     private CompletableFuture<RemoteLogEvent> findObjects(RemoteLogEffect.FindObjects find) {

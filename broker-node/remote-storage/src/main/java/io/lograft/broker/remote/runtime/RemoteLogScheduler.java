@@ -38,6 +38,7 @@ public final class RemoteLogScheduler {
     private final RemoteLogLimits limits;
     private final Function<PartitionId, StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect>> interceptors;
     private final RemoteUploadQueue uploads;
+    private final RemoteSweepQueue sweeps;
     private final DeletedTopicObjectPurger deletedTopics;
     private final Map<PartitionId, RemoteLogRuntime> led = new TreeMap<>();
     private long seenIndex = -1;
@@ -52,6 +53,7 @@ public final class RemoteLogScheduler {
         this.limits = settings.limits();
         this.interceptors = interceptors;
         this.uploads = new RemoteUploadQueue(context, settings);
+        this.sweeps = new RemoteSweepQueue(context.loop(), limits);
         this.deletedTopics = new DeletedTopicObjectPurger(context, settings.topicDeleteDelayMs());
     }
 
@@ -128,6 +130,7 @@ public final class RemoteLogScheduler {
                                 new TieredLeaderPartition(context, id, image.nameOf(id), partition.leaderEpoch()),
                                 core,
                                 uploads,
+                                sweeps,
                                 interceptors.apply(id)));
             }
         }

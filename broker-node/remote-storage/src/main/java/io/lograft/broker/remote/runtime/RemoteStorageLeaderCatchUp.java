@@ -48,7 +48,7 @@ final class RemoteStorageLeaderCatchUp {
         }
         beginAtMs = Long.MAX_VALUE;
         CompletableFuture<Void> done = context.downloads()
-                .manifest(pointer.manifestKey())
+                .storedManifest(pointer.manifestKey())
                 .thenCompose(manifest -> reachEnd(replica, manifest)
                         .thenCompose(reached -> replica.unendedTransactions(partition.leaderEpoch()))
                         .thenCompose(open -> endTransactions(replica, manifest, open)));

@@ -249,6 +249,23 @@ final class BucketVerifierTest {
     }
 
     @Test
+    void anEarlierLeadersPagesOfPagesAreNoLeftovers() throws ObjectStoreException {
+        broker.write(200);
+        broker.reelect();
+        broker.assertSwept();
+        broker.reelect();
+
+        verify();
+
+        assertThat(broker.store.objects.keySet().stream().filter(key -> key.endsWith(".page")))
+                .hasSizeGreaterThan((int) broker.manifest().entries().stream()
+                        .filter(RemoteObject::isPage)
+                        .count());
+        assertThat(problems()).isEmpty();
+        assertThat(unnamed()).isEmpty();
+    }
+
+    @Test
     void aStoreThatFailsIsNoDamage() {
         broker.store.refuses = call -> call.endsWith(RemoteObjectKeys.OBJECT);
 

@@ -316,10 +316,12 @@ final class DamageRun {
         writers.pause();
         await(Invariant.DAMAGE_HEALS, () -> unless(writers.isIdle(), "a producer waits"));
         // Above its checkpoints, a log that has lost records looks like one with a half-written end.
-        await(Invariant.DAMAGE_HEALS, () -> cluster.replicaDisks().stream()
-                .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) == 0)
-                .findFirst()
-                .map(disk -> disk + " has no checkpoint"));
+        await(
+                Invariant.DAMAGE_HEALS,
+                () -> cluster.replicaDisks().stream()
+                        .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME) == 0)
+                        .findFirst()
+                        .map(disk -> disk + " has no checkpoint"));
         cluster.replicaDisks().forEach(disk -> disk.machine().crash());
         for (ObservedDisk disk : cluster.replicaDisks()) {
             long checkpointed = disk.checkpointedEnd(DamagedCluster.EVENTS_NAME);

@@ -291,6 +291,7 @@ public final class TieringChecker {
             }
             List<RemoteObject> objects = downloader.objects(manifest.entries()).join();
             named.add(pointer.manifestKey());
+            downloader.pagesOfPages(pointer.manifestKey()).join().forEach(page -> named.add(page.key()));
             Stream.concat(manifest.entries().stream(), objects.stream()).forEach(entry -> named.add(entry.key()));
             return objects;
         } catch (CompletionException lost) {

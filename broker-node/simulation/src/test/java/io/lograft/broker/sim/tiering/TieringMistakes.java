@@ -35,7 +35,9 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
     public RemoteLogEvent execute(
             RemoteLogEffect effect, StateMachineDriver.Shell<RemoteLogEvent, RemoteLogEffect> shell) {
         cluster.world().trace(() -> this + " => " + effect);
-        running = effect;
+        if (!(effect instanceof RemoteLogEffect.SweepRequest)) {
+            running = effect;
+        }
         return shell.execute(effect);
     }
 
@@ -54,10 +56,10 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
             case RemoteLogEvent.Failed failed
             when mutation == Mutation.FAILED_MANIFEST_COMMITTED && running instanceof RemoteLogEffect.StoreManifest ->
                 new RemoteLogEvent.Succeeded();
+            case RemoteLogEvent.SweptPageLoaded loaded
+            when mutation == Mutation.SWEEP_IGNORES_PAGES -> new RemoteLogEvent.SweptPageLoaded(List.of());
             case RemoteLogEvent.KeysListed listed
-            when mutation == Mutation.SWEEP_IGNORES_PAGES -> new RemoteLogEvent.KeysListed(listed.keys(), List.of());
-            case RemoteLogEvent.KeysListed listed
-            when mutation == Mutation.LEFTOVERS_NOT_SWEPT -> new RemoteLogEvent.KeysListed(List.of(), listed.objects());
+            when mutation == Mutation.LEFTOVERS_NOT_SWEPT -> new RemoteLogEvent.KeysListed(List.of());
             case RemoteLogEvent.Tick look
             when mutation == Mutation.UPLOADS_ABOVE_THE_HIGH_WATERMARK ->
                 changed(
@@ -110,7 +112,8 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
                 look.pointer(),
                 look.topic(),
                 look.wallMs(),
-                look.isTailPending());
+                look.isTailPending(),
+                look.mayNestPages());
     }
 
     @Override
