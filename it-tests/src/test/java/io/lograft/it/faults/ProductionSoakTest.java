@@ -4,6 +4,7 @@ import static io.lograft.it.faults.FaultSoak.HEALING_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.CommittedEnds;
@@ -38,9 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The life of a cluster under production's conditions. Five brokers with TLS, the threads of 16 cores and delayed links
- * begin as the last release, and are upgraded under {@link EveryLoad}. Then {@link ProducerChurn} and a table's worker
+ * begin as the last release with an {@link AgedTopic}, and are upgraded under {@link EveryLoad}. Then {@link ProducerChurn} and a table's worker
  * join, and {@link Ailments} come one after the other. No broker restarts meanwhile, so {@link ResourceUse} sees any leak.
- * In the end all brokers and their disks are lost, and the cluster is restored from the bucket.
+ * The voters take many snapshots of the metadata. In the end all brokers and their disks are lost, and the cluster is restored from the bucket.
  *
  * <p>{@code make soak TESTS=ProductionSoakTest MINUTES=60} runs it. The summary and all logs are left in
  * {@code target/production-soak}.
@@ -67,8 +68,11 @@ class ProductionSoakTest {
             "log.local.retention.bytes=262144",
             "log.open.files.max=100");
     /** The release does not know these. The bound on producers is one that the churn reaches within minutes. */
-    private static final List<String> NEW_SETTINGS =
-            List.of("num.threads.per.pool=" + CORES, "max.producer.states=5000", "health.probation.ms=5000");
+    private static final List<String> NEW_SETTINGS = List.of(
+            "num.threads.per.pool=" + CORES,
+            "max.producer.states=5000",
+            "health.probation.ms=5000",
+            "metadata.log.max.entries.between.snapshots=100");
 
     @RegisterExtension
     final ClusterProcesses brokers = ClusterProcesses.onHosts(BROKERS)
@@ -91,11 +95,13 @@ class ProductionSoakTest {
 
     private final long seed = TestSeeds.one();
     private final SoakReport report = new SoakReport();
+    private final MetadataSnapshots snapshots = new MetadataSnapshots(brokers);
     private FaultSoak soak;
     private PrintStream events;
     private EveryServer servers;
     private Operator operator;
     private SecureUser user;
+    private AgedTopic aged;
 
     @Test
     void anUpgradedClusterKeepsItsPromisesWithoutGrowingAndIsRestored() throws Exception {
@@ -116,7 +122,7 @@ class ProductionSoakTest {
         }
     }
 
-    private void startRelease() throws IOException {
+    private void startRelease() throws IOException, ObjectStoreException {
         servers = EveryServer.prepare(brokers, source, bucket, directory);
         for (int id : brokers.ids()) {
             for (int other = id + 1; other <= BROKERS; other++) {
@@ -128,6 +134,11 @@ class ProductionSoakTest {
         }
         brokers.restart(brokers.ids());
         operator = servers.administrator().operator();
+        aged = new AgedTopic(brokers, bucket, operator);
+        try (Lograft admin = servers.administrator().connect()) {
+            Faults.awaitHealth(admin, HEALING_MAX);
+            aged.create(admin);
+        }
         user = servers.addApplication();
     }
 
@@ -156,6 +167,8 @@ class ProductionSoakTest {
                 if (hasSurvived) {
                     report.add("churn", () -> churn.finish(HEALING_MAX));
                     loads.audit(report);
+                    report.add("aged topic", () -> aged.audit(application));
+                    report.add("snapshots", snapshots::audit);
                     report.add("table", () -> auditTable(CommittedEnds.total(application, TABLE)));
                 }
                 return hasSurvived;
@@ -210,6 +223,7 @@ class ProductionSoakTest {
         do {
             note("over: " + ailments.injectOne());
             awaitRecovery.run();
+            snapshots.observe();
             Faults.pause(CALM);
             if (System.nanoTime() >= sampleNs) {
                 note(resources.sample());

@@ -33,6 +33,11 @@ public record QuorumConfig(
     public record Limits(int snapshotEntries, int segmentBytesMax, int inFlightMax) {
         /** The default limits. */
         public static final Limits STANDARD = new Limits(20_000, 4 << 20, 1_024);
+
+        /** Returns a copy with another number of commands between checkpoints. */
+        public Limits withSnapshotEntries(int count) {
+            return new Limits(count, segmentBytesMax, inFlightMax);
+        }
     }
 
     public QuorumConfig {

@@ -48,5 +48,10 @@ public final class QuorumSettingTable {
             .described("The longest time that a voter waits for the Raft leader before it starts an election. The"
                     + " default is 800, or twice the shortest time if that is more.");
 
+    public static final Setting<Integer> SNAPSHOT_ENTRIES = ROWS.broker(
+                    "metadata.log.max.entries.between.snapshots", ints(100, 1_000_000))
+            .byDefault(20_000)
+            .described("After how many entries of the Raft log a voter takes a snapshot of the metadata.");
+
     private QuorumSettingTable() {}
 }

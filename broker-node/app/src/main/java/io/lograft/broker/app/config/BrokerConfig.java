@@ -63,6 +63,6 @@ public record BrokerConfig(
                 metadata.directory(),
                 raft.isAllInterfaces() ? "0.0.0.0" : raft.host(),
                 metadata.timings(),
-                QuorumConfig.Limits.STANDARD);
+                QuorumConfig.Limits.STANDARD.withSnapshotEntries(metadata.snapshotEntries()));
     }
 }

@@ -208,6 +208,7 @@ final class BrokerConfigBuilder {
                 values.optional(BrokerConfigKeys.BOOTSTRAP_SERVERS).orElse(List.of()),
                 values.value(QuorumSettingTable.BOOTSTRAP_ALONE),
                 timings,
+                values.value(QuorumSettingTable.SNAPSHOT_ENTRIES),
                 leaderReturn());
     }
 

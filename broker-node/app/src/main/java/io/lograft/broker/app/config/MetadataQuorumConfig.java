@@ -16,6 +16,7 @@ import java.util.List;
  * @param bootstrap further addresses at which to look for the cluster, each with {@link #UNKNOWN_VOTER} as its id
  * @param foundsAlone whether a cluster may be created while no broker responds at those addresses
  * @param timings the quorum's timeouts
+ * @param snapshotEntries after how many entries of the Raft log a voter takes a snapshot
  * @param leaderReturn when the controller returns leaderships to their preferred replicas
  */
 public record MetadataQuorumConfig(
@@ -24,6 +25,7 @@ public record MetadataQuorumConfig(
         List<VoterAddress> bootstrap,
         boolean foundsAlone,
         QuorumTimings timings,
+        int snapshotEntries,
         PreferredLeaderSettings leaderReturn) {
     /** The key of {@link #directory}, for messages about it. */
     public static final String DIRECTORY_KEY = QuorumSettingTable.METADATA_DIR.key();
