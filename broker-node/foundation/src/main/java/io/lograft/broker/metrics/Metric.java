@@ -553,7 +553,7 @@ public enum Metric {
             "For how long a task that one broker runs for the cluster has had unfinished work: metadata_backup,"
                     + " schema_backup, restore_point, bucket_lease, deleted_topic_purge, takeover_cleanup,"
                     + " restore_verification or abandoned_restore."
-                    + " It is 0 on the other brokers.",
+                    + " It is 0 on the other brokers. For restore_verification it covers only the present step.",
             "task"),
     RESTORE_POINT_DELAY(
             Section.REMOTE,

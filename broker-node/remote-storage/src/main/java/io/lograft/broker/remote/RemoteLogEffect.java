@@ -15,11 +15,6 @@ import java.util.Optional;
  * {@link SweepRequest} and one other operation may be in flight at a time.
  */
 public sealed interface RemoteLogEffect {
-    /** Returns true if this effect only reads the manifest or its pages. */
-    default boolean readsManifest() {
-        return this instanceof LoadManifest || this instanceof LoadPage;
-    }
-
     record LoadManifest(String key) implements RemoteLogEffect {}
 
     record LoadPage(RemoteObject page) implements RemoteLogEffect {}

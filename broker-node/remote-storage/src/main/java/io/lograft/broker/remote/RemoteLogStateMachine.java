@@ -50,6 +50,7 @@ public final class RemoteLogStateMachine {
     private final RemoteSweepSchedule sweeps;
     private final RemoteGarbageCollector collector;
     private final RemoteSweeper sweeper;
+    private final LostPageTracker lostPages;
     private final OverdueObjectTracker overdueObjects = new OverdueObjectTracker();
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
 
@@ -85,7 +86,8 @@ public final class RemoteLogStateMachine {
         this.random = random;
         this.sweeps = new RemoteSweepSchedule(keys, limits, random.getAsLong(), nowMs);
         this.collector = new RemoteGarbageCollector(keys, limits, sweeps);
-        this.sweeper = new RemoteSweeper(keys, limits, sweeps, collector);
+        this.lostPages = new LostPageTracker(keys, limits);
+        this.sweeper = new RemoteSweeper(keys, limits, sweeps, collector, lostPages);
     }
 
     /** Takes one event; appends what is to be done to {@code effects}. */
@@ -131,6 +133,11 @@ public final class RemoteLogStateMachine {
         overdueOffset = Math.max(overdueOffset, belowOffset);
     }
 
+    /** Notes that a reader has found a page missing or damaged. If the manifest still needs it, a rebuild follows. */
+    public void reportLostPage(RemoteObject page) {
+        lostPages.report(page);
+    }
+
     /** Returns how long an upload has been due without being committed, or 0 if none is due. */
     public long overdueMs(long nowMs) {
         return dueSinceMs == Long.MAX_VALUE ? 0 : nowMs - dueSinceMs;
@@ -161,6 +168,7 @@ public final class RemoteLogStateMachine {
         manifest = Optional.empty();
         collector.forget();
         sweeper.cancel();
+        lostPages.forget();
         overdueObjects.reset();
     }
 
@@ -171,6 +179,7 @@ public final class RemoteLogStateMachine {
         if (next.isEmpty() || needsManifest()) {
             // All objects are dropped, or a lost manifest is replaced.
             sweeps.requestAll();
+            lostPages.forget();
         }
         next.ifPresent(stored -> collector.committed(entries(), stored, nowMs));
     }
@@ -186,11 +195,11 @@ public final class RemoteLogStateMachine {
 
     // ---- decisions
 
-    /** Between two changes, gives up the keys that were not committed, and acts on a page that a sweep found lost. */
+    /** Between two changes, gives up the keys that were not committed, and acts on a page that was found lost. */
     private void settle(long nowMs) {
         if (phase instanceof Idle) {
             collector.discardUncommitted(nowMs);
-            if (sweeper.takeLostPage(entries()) && searchBackoff.isOver(nowMs)) {
+            if (searchBackoff.isOver(nowMs) && lostPages.takeRebuild(entries(), nowMs)) {
                 phase = new ManifestLost();
             }
         }
@@ -264,13 +273,11 @@ public final class RemoteLogStateMachine {
                 || isFoldDue(present, policy, nowMs)) {
             return Optional.of(propose(present, policy));
         }
-        if (!entries().isEmpty() && entries().getFirst().isPage()) {
-            return Optional.of(new RemoteLogEffect.LoadPage(entries().getFirst()));
-        }
-        Optional<RemoteLogEffect> erasure =
-                entries().stream().findFirst().flatMap(first -> eraseOverdue(first, policy, nowMs));
-        if (erasure.isPresent()) {
-            return erasure;
+        Optional<RemoteLogEffect> expiry = entries().stream()
+                .findFirst()
+                .flatMap(first -> first.isPage() ? unfold(first, nowMs) : eraseOverdue(first, policy, nowMs));
+        if (expiry.isPresent()) {
+            return expiry;
         }
         if (policy.wantsBackup() && log.highWatermark() < inheritedEnd) {
             // The log may have been compacted for records that this new leader does not know as committed yet.
@@ -300,6 +307,11 @@ public final class RemoteLogStateMachine {
             foldAtMs = OptionalLong.of(nowMs + Math.floorMod(random.getAsLong(), limits.foldDelayMsMax()));
         }
         return foldAtMs.isPresent() && nowMs >= foldAtMs.getAsLong();
+    }
+
+    /** A page that cannot be read stops no uploads, and still expires whole. */
+    private Optional<RemoteLogEffect> unfold(RemoteObject page, long nowMs) {
+        return lostPages.isSkipped(page, nowMs) ? Optional.empty() : Optional.of(new RemoteLogEffect.LoadPage(page));
     }
 
     private Optional<RemoteLogEffect> eraseOverdue(RemoteObject first, RemoteUploadPolicy policy, long nowMs) {
@@ -427,7 +439,10 @@ public final class RemoteLogStateMachine {
                 if (effect instanceof RemoteLogEffect.FindObjects) {
                     searchBackoff.failed(nowMs);
                 }
-                if (effect.readsManifest() && searchBackoff.isOver(nowMs)) {
+                if (effect instanceof RemoteLogEffect.LoadPage load) {
+                    lostPages.unfoldingFailed(load.page(), nowMs);
+                }
+                if (effect instanceof RemoteLogEffect.LoadManifest && searchBackoff.isOver(nowMs)) {
                     phase = new ManifestLost();
                 }
             }

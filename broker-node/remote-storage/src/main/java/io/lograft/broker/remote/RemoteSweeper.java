@@ -42,24 +42,24 @@ final class RemoteSweeper {
     private final RemoteLogLimits limits;
     private final RemoteSweepSchedule schedule;
     private final RemoteGarbageCollector collector;
+    private final LostPageTracker lostPages;
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
 
     private Step step = new Step.None();
     private boolean isCancelled;
     private boolean hasRequestedEnds;
 
-    /** The manifest's entry that leads to a page which is missing or damaged. */
-    private Optional<RemoteObject> lostEntry = Optional.empty();
-
     RemoteSweeper(
             RemoteObjectKeys keys,
             RemoteLogLimits limits,
             RemoteSweepSchedule schedule,
-            RemoteGarbageCollector collector) {
+            RemoteGarbageCollector collector,
+            LostPageTracker lostPages) {
         this.keys = keys;
         this.limits = limits;
         this.schedule = schedule;
         this.collector = collector;
+        this.lostPages = lostPages;
     }
 
     /** Begins a step if one is due. {@code entries} are those of the pointer's manifest. */
@@ -74,12 +74,18 @@ final class RemoteSweeper {
         }
         isCancelled = false;
         step = new Step.Listing(
-                cursor.get(), entries.reversed().stream().findFirst().map(last -> RemoteObjectKeys.before(keys.prefix(), last.baseOffset())));
+                cursor.get(),
+                entries.reversed().stream()
+                        .findFirst()
+                        .map(last -> RemoteObjectKeys.before(keys.prefix(), last.baseOffset())));
         return Optional.of(
                 new RemoteLogEffect.ListKeys(keys.prefix(), cursor.get().afterKey()));
     }
 
-    /** Earlier leaders leave expired objects, their last manifests, and uploads that they did not commit. */
+    /**
+     * Earlier leaders leave expired objects, their last manifests, and uploads that they did not commit. The backup of a
+     * compacted log is also replaced as a whole, which leaves objects at any offset.
+     */
     private void requestEnds(RemoteLogRecord pointer, List<RemoteObject> entries) {
         long pagesEnd = entries.stream()
                 .filter(RemoteObject::isPage)
@@ -88,7 +94,7 @@ final class RemoteSweeper {
                 .orElse(0);
         schedule.request(0, pointer.extent().startOffset());
         schedule.request(Math.max(0, pointer.generation() - limits.pageEntries()), pointer.generation() + 1);
-        schedule.request(pagesEnd, Long.MAX_VALUE);
+        schedule.request(pointer.extent().isBackup() ? 0 : pagesEnd, Long.MAX_VALUE);
     }
 
     /** Takes the result of the step's request. Returns its next request, or empty if the step has ended. */
@@ -112,7 +118,7 @@ final class RemoteSweeper {
             case RemoteLogEvent.LeftoversDeleted deleted -> finish(((Step.Deleting) answered).listed());
             case RemoteLogEvent.SweepFailed failed -> {
                 if (failed.isLoss() && answered instanceof Step.LoadingPage loading) {
-                    lostEntry = Optional.of(loading.finder().skipPage());
+                    lostPages.report(loading.finder().skipPage());
                     yield proceed(loading.listed(), loading.finder());
                 }
                 backoff.failed(nowMs);
@@ -167,17 +173,9 @@ final class RemoteSweeper {
     /** Ends the running step without a further request, because its manifest no longer tells what is referenced. */
     void cancel() {
         isCancelled = true;
-        lostEntry = Optional.empty();
     }
 
     boolean isDeleting() {
         return step instanceof Step.Deleting;
-    }
-
-    /** Returns true once if a page that these entries reference was found lost. A page that has expired does not count. */
-    boolean takeLostPage(List<RemoteObject> entries) {
-        boolean isLost = lostEntry.filter(entries::contains).isPresent();
-        lostEntry = Optional.empty();
-        return isLost;
     }
 }

@@ -20,14 +20,14 @@ final class UnreferencedKeyFinder {
     /** A listed key with its parts. */
     record Candidate(String key, RemoteObjectKeys.Name name) {}
 
-    /** The keys that only this page can reference. {@code root} is the manifest's entry that leads to the page. */
-    private record Lookup(RemoteObject page, RemoteObject root, List<Candidate> candidates) {}
+    /** The keys that only this page can reference. */
+    private record Lookup(RemoteObject page, List<Candidate> candidates) {}
 
     private final Deque<Lookup> lookups = new ArrayDeque<>();
     private final List<String> unreferenced = new ArrayList<>();
 
     UnreferencedKeyFinder(List<Candidate> candidates, List<RemoteObject> manifestEntries) {
-        classify(candidates, manifestEntries, Optional.empty());
+        classify(candidates, manifestEntries);
     }
 
     /** Returns the page that is needed next, or empty if {@link #unreferenced} is complete. */
@@ -38,19 +38,19 @@ final class UnreferencedKeyFinder {
     /** Takes the entries of {@link #nextPage}. */
     void pageLoaded(List<RemoteObject> entries) {
         Lookup lookup = lookups.remove();
-        classify(lookup.candidates(), entries, Optional.of(lookup.root()));
+        classify(lookup.candidates(), entries);
     }
 
-    /** Keeps all keys that {@link #nextPage} may reference. Returns the manifest's entry that leads to that page. */
+    /** Keeps all keys that {@link #nextPage} may reference. Returns that page. */
     RemoteObject skipPage() {
-        return lookups.remove().root();
+        return lookups.remove().page();
     }
 
     List<String> unreferenced() {
         return List.copyOf(unreferenced);
     }
 
-    private void classify(List<Candidate> candidates, List<RemoteObject> entries, Optional<RemoteObject> root) {
+    private void classify(List<Candidate> candidates, List<RemoteObject> entries) {
         Set<String> named = entries.stream().map(RemoteObject::key).collect(Collectors.toSet());
         List<RemoteObject> pages = entries.stream().filter(RemoteObject::isPage).toList();
         Map<RemoteObject, List<Candidate>> byPage = new LinkedHashMap<>();
@@ -63,7 +63,7 @@ final class UnreferencedKeyFinder {
                                 () -> unreferenced.add(candidate.key()));
             }
         }
-        byPage.forEach((page, within) -> lookups.add(new Lookup(page, root.orElse(page), within)));
+        byPage.forEach((page, within) -> lookups.add(new Lookup(page, within)));
     }
 
     /** The number of a manifest is no offset, and no page lists a manifest. */

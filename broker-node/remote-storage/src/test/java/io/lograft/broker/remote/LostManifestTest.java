@@ -8,6 +8,7 @@ import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.List;
 import java.util.Map;
@@ -114,5 +115,52 @@ final class LostManifestTest {
 
         assertUploadsGoOn(0);
         assertThat(broker.objects().getFirst().baseOffset()).isZero();
+    }
+
+    @Test
+    void aLostPageOfPagesFailsOnlyItsOwnReadsAndIsReplacedAtOnce() {
+        MemoryStore store = new MemoryStore();
+        TieredBroker seldomSwept = withoutWholeSweeps(store);
+        seldomSwept.write(600);
+        seldomSwept.pass(30_000);
+        RemoteLogRecord before = seldomSwept.pointer();
+        RemoteObject lost = seldomSwept
+                .downloads()
+                .pagesOfPages(before.manifestKey())
+                .join()
+                .getLast();
+        store.objects.remove(lost.key());
+
+        assertThat(seldomSwept.readFrom(0))
+                .containsAll(range(0, lost.baseOffset()))
+                .doesNotContain(lost.baseOffset());
+        seldomSwept.pass(3_000);
+
+        assertThat(seldomSwept.pointer()).isNotEqualTo(before);
+        assertThat(seldomSwept.readFrom(0)).isEqualTo(range(0, 600));
+    }
+
+    private static TieredBroker withoutWholeSweeps(MemoryStore store) {
+        return new TieredBroker(store, store, new RemoteLogLimits(1024, 3, 5_000, 86_400_000), UploadTest.TIERED);
+    }
+
+    @Test
+    void aNewLeaderDeletesWhatAReplacedBackupHasLeftWithinItsPages() {
+        MemoryStore store = new MemoryStore();
+        TieredBroker seldomSwept = withoutWholeSweeps(store);
+        seldomSwept.cleanUpBy(new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS));
+        seldomSwept.write(2_000);
+        seldomSwept.pass(30_000);
+        RemoteObject page =
+                RemoteObject.holding(seldomSwept.manifest().entries(), 1_900).orElseThrow();
+        assertThat(page.isPage()).isTrue();
+        RemoteObjectKeys keys = new RemoteObjectKeys(RemoteObjectKeys.ofPartition("cluster", TieredBroker.ORDERS), 0);
+        String leftover = keys.key(RemoteObjectKeys.OBJECT, 1_900, 1);
+        store.objects.put(leftover, new byte[1]);
+
+        seldomSwept.reelect();
+        seldomSwept.pass(15_000);
+
+        assertThat(store.objects).doesNotContainKey(leftover);
     }
 }

@@ -6,6 +6,7 @@ import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectBuilder;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.EpochStart;
@@ -37,7 +38,9 @@ public record OldTieredHistory(TieredBroker broker) {
     }
 
     public static TieredBroker emptyBroker() {
-        return new TieredBroker("remote.storage.enable=true", "local.retention.bytes=1");
+        MemoryStore store = new MemoryStore();
+        RemoteLogLimits limits = new RemoteLogLimits(1024, PAGE_ENTRIES, 5_000, 60_000);
+        return new TieredBroker(store, store, limits, "remote.storage.enable=true", "local.retention.bytes=1");
     }
 
     public static String objectKey(long offset) {

@@ -208,7 +208,8 @@ public final class TieredBroker implements Clock {
                         () -> SELF, () -> image, this::propose, registry, calls, loop, loop, new Random(1)::nextLong),
                 new RemoteLogScheduler.Settings(limits, uploadBytesPerSecond, 20_000, 86_400_000),
                 id -> StateMachineInterceptor.none());
-        reads = new RemoteLogReader(calls, 4 << 20, downloads, loop);
+        reads = new RemoteLogReader(
+                calls, new RemoteLogReader.Sizes(4 << 20, 0), downloads, loop, logs::reportLostPage);
         PartitionLeaderLookup leaderLookup = id -> new PartitionLeaderLookup.NotLeaderError(
                 ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -622,7 +623,7 @@ public final class TieredBroker implements Clock {
         return store.calls.stream().filter(call -> call.startsWith("get ")).count();
     }
 
-    RemoteObjectDownloader downloads() {
+    public RemoteObjectDownloader downloads() {
         return new RemoteObjectDownloader(
                 new ThreadedAsyncObjectStore(front, Runnable::run, new ThreadedAsyncObjectStore.Counts()));
     }

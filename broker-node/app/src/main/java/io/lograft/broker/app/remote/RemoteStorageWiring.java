@@ -93,10 +93,12 @@ public final class RemoteStorageWiring implements AutoCloseable {
         // Readers have threads of their own, so that neither they nor uploads can starve the other.
         reads = new RemoteLogReader(
                 new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
-                memory.bytes(MemoryBudgetCategory.REMOTE_CACHE),
-                memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES),
+                new RemoteLogReader.Sizes(
+                        memory.bytes(MemoryBudgetCategory.REMOTE_CACHE),
+                        memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES)),
                 downloadThrottle,
-                loop);
+                loop,
+                logs::reportLostPage);
         member.repairs().readBucketBy(reads.repairs()::read);
         register(metrics);
         metrics.register(

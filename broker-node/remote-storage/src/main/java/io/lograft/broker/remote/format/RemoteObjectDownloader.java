@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +30,19 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     /** Downloads a manifest, and replaces its pages of pages with their entries. So each of its pages lists data objects. */
     public CompletableFuture<RemoteManifest> manifest(String key) {
         return storedManifest(key)
-                .thenCompose(stored -> expand(stored.entries(), page -> {}).thenApply(stored::withEntries));
+                .thenCompose(stored -> expand(stored.entries()).thenApply(stored::withEntries));
+    }
+
+    /** Like {@link #manifest}, but a page of pages that is missing or damaged keeps its entry, as any other page does. */
+    public CompletableFuture<RemoteManifest> manifestDespiteLostPages(String key) {
+        Set<RemoteObject> lost = ConcurrentHashMap.newKeySet();
+        Function<RemoteObject, CompletableFuture<List<RemoteObject>>> download = page -> unlessLost(matchingPage(page))
+                .thenApply(entries -> entries.orElseGet(() -> {
+                    lost.add(page);
+                    return List.of(page);
+                }));
+        return storedManifest(key)
+                .thenCompose(stored -> expand(stored.entries(), lost, download).thenApply(stored::withEntries));
     }
 
     /** Downloads a manifest as it is stored. Its size is nearly the same for any length of history. */
@@ -40,20 +54,29 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     public CompletableFuture<List<RemoteObject>> pagesOfPages(String manifestKey) {
         List<RemoteObject> pages = new ArrayList<>();
         return storedManifest(manifestKey)
-                .thenCompose(stored -> expand(stored.entries(), pages::add))
+                .thenCompose(stored -> expand(stored.entries(), Set.of(), page -> {
+                    pages.add(page);
+                    return matchingPage(page);
+                }))
                 .thenApply(expanded -> pages);
     }
 
-    private CompletableFuture<List<RemoteObject>> expand(List<RemoteObject> entries, Consumer<RemoteObject> replaced) {
+    private CompletableFuture<List<RemoteObject>> expand(List<RemoteObject> entries) {
+        return expand(entries, Set.of(), this::matchingPage);
+    }
+
+    private CompletableFuture<List<RemoteObject>> expand(
+            List<RemoteObject> entries,
+            Set<RemoteObject> skipped,
+            Function<RemoteObject, CompletableFuture<List<RemoteObject>>> download) {
         Map<RemoteObject, CompletableFuture<List<RemoteObject>>> downloads = new LinkedHashMap<>();
         entries.stream()
-                .filter(RemoteObject::isPageOfPages)
+                .filter(entry -> entry.isPageOfPages() && !skipped.contains(entry))
                 .limit(PARALLEL_PAGES_MAX)
-                .forEach(page -> downloads.put(page, matchingPage(page)));
+                .forEach(page -> downloads.put(page, download.apply(page)));
         if (downloads.isEmpty()) {
             return CompletableFuture.completedFuture(entries);
         }
-        downloads.keySet().forEach(replaced);
         return CompletableFuture.allOf(downloads.values().toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> expand(
                         entries.stream()
@@ -61,7 +84,8 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
                                         ? downloads.get(entry).resultNow().stream()
                                         : Stream.of(entry))
                                 .toList(),
-                        replaced));
+                        skipped,
+                        download));
     }
 
     /** Downloads a page, and reports it as damaged unless its entries have the offsets and the level that they should. */
@@ -88,7 +112,7 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
 
     /** The objects of these entries, with each page replaced by those that it lists. One page at a time. */
     public CompletableFuture<List<RemoteObject>> objects(List<RemoteObject> entries) {
-        return expand(entries, page -> {}).thenCompose(this::objectsOfExpanded);
+        return expand(entries).thenCompose(this::objectsOfExpanded);
     }
 
     private CompletableFuture<List<RemoteObject>> objectsOfExpanded(List<RemoteObject> entries) {

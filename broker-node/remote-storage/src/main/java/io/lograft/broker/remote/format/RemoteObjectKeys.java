@@ -46,6 +46,11 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
         return ofTopic(clusterId, partition.topic()) + partition.partition() + "/";
     }
 
+    /** Returns true if the key belongs to this partition, in any cluster. */
+    public static boolean isOfPartition(String key, PartitionId partition) {
+        return key.contains(ofPartition("", partition));
+    }
+
     /** Returns a text that sorts just before a partition's keys with this number, and after those with lower ones. */
     public static String before(String partitionPrefix, long number) {
         return String.format(Locale.ROOT, "%s%020d", partitionPrefix, number);

@@ -451,6 +451,7 @@ final class RemoteChunkCache {
                 request.done = new CompletableFuture<>();
             } else {
                 requests.remove(request.position);
+                removeShorterWithin(chunk.get());
                 Loaded present = chunks.putIfAbsent(chunk.get().base(), chunk.get());
                 usedBytes -= present == null ? 0 : request.reservedBytes;
                 hold(present == null ? chunk.get() : present);
@@ -462,5 +463,19 @@ final class RemoteChunkCache {
             done.completeExceptionally(failure);
         }
         startWaiting();
+    }
+
+    /** A small object is cached whole, or in parts while it is damaged. A part would hide the rest from {@link #find}. */
+    private void removeShorterWithin(Loaded whole) {
+        Map<Position, Loaded> within = chunks.subMap(whole.base(), whole.base().at(whole.nextOffset()));
+        for (Loaded part : List.copyOf(within.values())) {
+            if (part.nextOffset() < whole.nextOffset()) {
+                release(part);
+                spare.remove(part.base());
+                chunks.remove(part.base());
+                spareBytes -= part.cachedBytes();
+                usedBytes -= part.cachedBytes();
+            }
+        }
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,7 @@ final class RemoteIndexCache {
 
     private final RemoteObjectDownloader downloader;
     private final long bytesMax;
+    private final Consumer<RemoteObject> lostPages;
 
     /** Pages and indexes by their keys, and one manifest by each partition's id; the least recently used first. */
     private final Map<Object, CacheEntry> kept = new LinkedHashMap<>(16, 0.75f, true);
@@ -39,7 +41,8 @@ final class RemoteIndexCache {
 
     private record Page(List<RemoteObject> objects) {}
 
-    RemoteIndexCache(RemoteObjectDownloader downloader, long bytesMax) {
+    RemoteIndexCache(RemoteObjectDownloader downloader, long bytesMax, Consumer<RemoteObject> lostPages) {
+        this.lostPages = lostPages;
         this.downloader = downloader;
         this.bytesMax = bytesMax;
     }
@@ -52,7 +55,7 @@ final class RemoteIndexCache {
         return find(partition, CachedManifest.class)
                 .filter(known -> known.key().equals(span.manifestKey()))
                 .map(known -> CompletableFuture.completedFuture(known.manifest()))
-                .orElseGet(() -> downloader.manifest(span.manifestKey()).thenApply(manifest -> {
+                .orElseGet(() -> downloader.storedManifest(span.manifestKey()).thenApply(manifest -> {
                     keep(
                             partition,
                             new CachedManifest(span.manifestKey(), manifest),
@@ -78,10 +81,18 @@ final class RemoteIndexCache {
         }
         return loadedPage(entry)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> downloader.page(entry).thenApply(objects -> {
+                .orElseGet(() -> download(entry).thenApply(objects -> {
                     keep(entry.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
                     return objects;
                 }));
+    }
+
+    private CompletableFuture<List<RemoteObject>> download(RemoteObject page) {
+        return downloader.page(page).whenComplete((entries, failure) -> {
+            if (failure != null && ObjectStoreException.isLoss(failure)) {
+                lostPages.accept(page);
+            }
+        });
     }
 
     CompletableFuture<RemoteObjectIndex> index(RemoteObject object) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,19 @@ public final class RemoteLogReader implements FetchBatchSource {
     private static final long TICK_MS = 250;
     private static final long WARN_AGAIN_MS = 10_000;
 
+    /**
+     * The sizes with which a reader works.
+     *
+     * @param moreIndexBytes the room for manifests, pages and indexes, besides an eighth of the cache
+     * @param smallObjectBytes an object up to this size is downloaded with one request, together with its index
+     */
+    public record Sizes(long cacheBytes, long moreIndexBytes, int smallObjectBytes) {
+        public Sizes(long cacheBytes, long moreIndexBytes) {
+            this(cacheBytes, moreIndexBytes, RemoteChunkCache.USUAL_BYTES);
+        }
+    }
+
+    private final int smallObjectBytes;
     private final RemoteObjectDownloader downloader;
     private final RemoteTransferRateLimiter rateLimiter;
     private final EventLoop loop;
@@ -58,23 +72,23 @@ public final class RemoteLogReader implements FetchBatchSource {
     /** Owned by the loop. */
     private long warnAtMs = Long.MIN_VALUE;
 
-    /** Creates a reader. The rate limiter throttles downloads of records. The loop runs timers, and logs failures. */
-    public RemoteLogReader(
-            AsyncObjectStore store, long cacheBytes, RemoteTransferRateLimiter rateLimiter, EventLoop loop) {
-        this(store, cacheBytes, 0, rateLimiter, loop);
-    }
-
-    /** Creates a reader that has {@code moreIndexBytes} for manifests, pages and indexes, besides an eighth of its cache. */
+    /**
+     * Creates a reader. The rate limiter throttles downloads of records. The loop runs timers, and logs failures.
+     *
+     * @param lostPages is told, on any thread, of each page of a manifest that is missing or damaged
+     */
     public RemoteLogReader(
             AsyncObjectStore store,
-            long cacheBytes,
-            long moreIndexBytes,
+            Sizes sizes,
             RemoteTransferRateLimiter rateLimiter,
-            EventLoop loop) {
+            EventLoop loop,
+            Consumer<RemoteObject> lostPages) {
+        long cacheBytes = sizes.cacheBytes();
+        this.smallObjectBytes = sizes.smallObjectBytes();
         this.downloader = new RemoteObjectDownloader(store);
         this.rateLimiter = rateLimiter;
         this.loop = loop;
-        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8 + moreIndexBytes);
+        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8 + sizes.moreIndexBytes(), lostPages);
         this.outlines = new RemoteBatchPositionCache(cacheBytes / 16);
         this.pieces = new RemoteChunkCache(cacheBytes / 16, RemoteBatchPositionCache.PIECE_BYTES, loop.clock()::nowMs);
         this.upcoming = new UpcomingEntryCache(cacheBytes / 8, loop.clock()::nowMs);
@@ -89,6 +103,7 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     private RemoteLogReader(RemoteLogReader sequential) {
+        this.smallObjectBytes = sequential.smallObjectBytes;
         this.downloader = sequential.downloader;
         this.rateLimiter = sequential.rateLimiter;
         this.loop = sequential.loop;
@@ -321,13 +336,13 @@ public final class RemoteLogReader implements FetchBatchSource {
         @Override
         public List<RemoteObject> smallObjectsFrom(long offset) {
             return upcoming.from(positionOf(partition, offset), manifestKey).stream()
-                    .takeWhile(PartitionOrigin::isSmallObject)
+                    .takeWhile(this::isSmallObject)
                     .limit(RemoteChunkCache.AHEAD_MAX)
                     .toList();
         }
 
-        private static boolean isSmallObject(RemoteObject entry) {
-            return !entry.isPage() && entry.sizeBytes() <= RemoteChunkCache.USUAL_BYTES;
+        private boolean isSmallObject(RemoteObject entry) {
+            return !entry.isPage() && entry.sizeBytes() <= smallObjectBytes;
         }
 
         void passed(RemoteChunkCache.Loaded chunk) {

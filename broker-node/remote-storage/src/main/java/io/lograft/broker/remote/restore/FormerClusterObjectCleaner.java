@@ -5,6 +5,7 @@ import io.lograft.broker.concurrent.DeletionGracePeriod;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.Feature;
@@ -36,6 +37,9 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(FormerClusterObjectCleaner.class);
     private static final Schedule SCHEDULE =
             new Schedule(5_000, Duration.ofDays(1).toMillis(), new Backoff(60_000, 60_000));
+
+    /** The pause after one partition's keys within one listing. */
+    private static final long PAUSE_MS = 100;
 
     private final RestoreContext context;
     private final long delayMs;
@@ -117,7 +121,14 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         return deleteBelow(BackupObjectKeys.ofCluster(clusterId))
                 .thenCompose(done -> deleteBelow(RestoreNumberAllocator.prefix(clusterId)))
                 .thenCompose(done -> deleteBelow(BucketLeaseKey.prefix(clusterId)))
-                .thenCompose(done -> context.bucket().eachListing(clusterId, this::sweepPartition));
+                .thenCompose(done -> context.bucket()
+                        .eachListing(
+                                clusterId,
+                                (id, keys) -> sweepPartition(id, keys).thenCompose(swept -> pause())));
+    }
+
+    private CompletableFuture<Void> pause() {
+        return RestoreContext.pauses(context.loop(), context.work()).apply(PAUSE_MS);
     }
 
     /** The keys of a deleted topic go with its purge. Those of a partition that has adopted none of them stay. */
@@ -138,7 +149,7 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         obsolete.forEach(key -> unnamed.put(key, RestoreManifestSelection.nameOf(key)));
         return context.bucket()
                 .downloads()
-                .manifest(pointer.manifestKey())
+                .storedManifest(pointer.manifestKey())
                 .thenCompose(manifest -> removeNamed(manifest.entries(), unnamed))
                 .thenCompose(done -> delete(unnamed.keySet().stream()));
     }
@@ -161,19 +172,27 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         entries.forEach(entry -> keys.remove(entry.key()));
         List<RemoteObject> pages = entries.stream()
                 .filter(RemoteObject::isPage)
-                .filter(page -> keys.values().stream()
-                        .anyMatch(name -> !name.kind().equals(RemoteObjectKeys.MANIFEST)
-                                && name.number() >= page.baseOffset()
-                                && name.number() < page.nextOffset()))
+                .filter(page -> keys.values().stream().anyMatch(name -> mayName(page, name)))
                 .toList();
-        return AsyncLoops.each(
-                        pages,
-                        1,
-                        page -> context.bucket()
-                                .downloads()
-                                .page(page)
-                                .thenCompose(ofPage -> removeNamed(ofPage, keys)))
-                .thenApply(all -> null);
+        return AsyncLoops.each(pages, 1, page -> removeNamedBy(page, keys)).thenApply(all -> null);
+    }
+
+    /** A lost page keeps all keys within its offsets, because a rebuilt manifest may need them. */
+    private CompletableFuture<Void> removeNamedBy(RemoteObject page, Map<String, RemoteObjectKeys.Name> keys) {
+        return RemoteObjectDownloader.unlessLost(context.bucket().downloads().page(page))
+                .thenCompose(entries -> {
+                    if (entries.isPresent()) {
+                        return removeNamed(entries.get(), keys);
+                    }
+                    keys.values().removeIf(name -> mayName(page, name));
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    private static boolean mayName(RemoteObject page, RemoteObjectKeys.Name name) {
+        return !name.kind().equals(RemoteObjectKeys.MANIFEST)
+                && name.number() >= page.baseOffset()
+                && name.number() < page.nextOffset();
     }
 
     private CompletableFuture<Void> delete(Stream<String> keys) {

@@ -110,7 +110,7 @@ record RestorableRemoteLogFinder(
                 return completedFuture(found);
             }
             return bucket.downloads()
-                    .manifest(log.pointer().manifestKey())
+                    .manifestDespiteLostPages(log.pointer().manifestKey())
                     .thenCompose(manifest -> extended(manifest, last.get(), opened, log))
                     .thenApply(longer -> longer.isPresent()
                             ? new Found(log.id(), longer)
@@ -156,7 +156,7 @@ record RestorableRemoteLogFinder(
         long end = log.pointer().extent().endOffset();
         Found found = new Found(log.id(), Optional.of(log));
         return bucket.downloads()
-                .manifest(log.pointer().manifestKey())
+                .manifestDespiteLostPages(log.pointer().manifestKey())
                 .thenCompose(manifest -> RemoteObjectDownloader.unlessLost(
                                 bucket.downloads().objects(manifest.entries()))
                         .thenApply(all -> all.orElse(manifest.entries())))

@@ -54,8 +54,9 @@ final class RestoreManifestCopier {
             RestorableRemoteLog log, List<Listed> listed, RemoteObjectKeys keys) {
         CompletableFuture<RemoteManifest> source = log.rebuilt()
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() ->
-                        context.bucket().downloads().manifest(log.pointer().manifestKey()));
+                .orElseGet(() -> context.bucket()
+                        .downloads()
+                        .manifestDespiteLostPages(log.pointer().manifestKey()));
         return source.thenCompose(manifest -> copyEntries(
                         manifest.entries(), entriesToCopy(log, manifest, listed), keys)
                 .thenCompose(entries -> {

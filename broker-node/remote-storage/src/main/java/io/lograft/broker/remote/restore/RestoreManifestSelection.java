@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Selects which of a partition's manifests (lists of its remote objects) to restore from, when the cluster metadata
@@ -90,18 +90,21 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
         // The objects of a cluster that this one was restored from are not in the listing, and its pages list only
         // those.
         String directory = key.substring(0, key.lastIndexOf('/') + 1);
-        Predicate<RemoteObject> isOwn = entry -> entry.key().startsWith(directory);
+        AtomicBoolean hasSkipped = new AtomicBoolean();
         return bucket.downloads()
-                .manifest(key)
+                .manifestDespiteLostPages(key)
                 .thenCompose(manifest -> missingUnder(
-                                bucket, manifest.entries(), RestoreBucketLister.PARTITION_REQUESTS_MAX, isOwn, sizes)
+                                bucket,
+                                manifest.entries(),
+                                RestoreBucketLister.PARTITION_REQUESTS_MAX,
+                                directory,
+                                sizes,
+                                hasSkipped)
                         .thenApply(missing -> new RestorableRemoteLog(
                                 manifest.pointer(key),
                                 manifest.topic(),
                                 missing,
-                                manifest.entries().stream()
-                                        .filter(RemoteObject::isPage)
-                                        .allMatch(isOwn),
+                                !hasSkipped.get(),
                                 Optional.empty())));
     }
 
@@ -110,18 +113,24 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
             RestoreBucketLister bucket,
             List<RemoteObject> entries,
             int concurrency,
-            Predicate<RemoteObject> isOwn,
-            Map<String, Long> sizes) {
+            String directory,
+            Map<String, Long> sizes,
+            AtomicBoolean hasSkipped) {
         Function<RemoteObject, CompletableFuture<List<String>>> ofEntry = entry -> {
+            if (!entry.key().startsWith(directory)) {
+                hasSkipped.set(true);
+                return completedFuture(List.of());
+            }
             if (!entry.isPage()) {
                 boolean isListed = sizes.getOrDefault(entry.key(), -1L) == entry.storedBytes();
                 return completedFuture(isListed ? List.of() : List.of(entry.key()));
             }
             return RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
-                    .thenCompose(ofPage -> ofPage.map(found -> missingUnder(bucket, found, 1, isOwn, sizes))
-                            .orElseGet(() -> completedFuture(List.of(entry.key()))));
+                    .thenCompose(
+                            ofPage -> ofPage.map(found -> missingUnder(bucket, found, 1, directory, sizes, hasSkipped))
+                                    .orElseGet(() -> completedFuture(List.of(entry.key()))));
         };
-        return AsyncLoops.each(entries.stream().filter(isOwn).toList(), concurrency, ofEntry)
+        return AsyncLoops.each(entries, concurrency, ofEntry)
                 .thenApply(missing -> missing.stream().flatMap(List::stream).toList());
     }
 }

@@ -108,7 +108,8 @@ public final class RestoreVerificationTask implements ClusterTask {
         if (from.offset() >= endOffset) {
             return completedFuture(from);
         }
-        return RemoteObjectDownloader.unlessLost(context.bucket().downloads().manifest(pointer.manifestKey()))
+        return RemoteObjectDownloader.unlessLost(
+                        context.bucket().downloads().manifestDespiteLostPages(pointer.manifestKey()))
                 .thenCompose(manifest -> {
                     List<RemoteObject> entries =
                             manifest.map(RemoteManifest::entries).orElse(List.of());

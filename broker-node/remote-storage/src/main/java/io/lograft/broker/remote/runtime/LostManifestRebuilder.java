@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Rebuilds a partition's lost manifest (its list of objects in remote storage) from the objects themselves, working
@@ -44,6 +45,9 @@ final class LostManifestRebuilder {
     private final Map<Long, RemoteObject> pagesByEnd = new HashMap<>();
     private final Deque<RemoteObject> found = new ArrayDeque<>();
 
+    /** The offset of this cluster's first own object. No page of a former cluster counts beyond it. */
+    private long inheritedEnd;
+
     LostManifestRebuilder(AsyncObjectStore store, RemoteExtent extent) {
         this.store = store;
         this.downloader = new RemoteObjectDownloader(store);
@@ -56,11 +60,14 @@ final class LostManifestRebuilder {
      * @param formerPrefixes of the clusters that this one was restored from
      */
     CompletableFuture<List<RemoteObject>> run(String prefix, List<String> formerPrefixes) {
-        CompletableFuture<Void> listed = store.listAll(prefix).thenCompose(this::note);
+        CompletableFuture<Void> listed = store.listAll(prefix).thenCompose(keys -> {
+            inheritedEnd = firstUploadedOffset(keys);
+            return note(keys, objects -> true);
+        });
         for (String former : formerPrefixes) {
             listed = listed.thenCompose(before -> store.listAll(former))
-                    .thenCompose(
-                            keys -> note(keys.stream().filter(this::isInherited).toList()));
+                    .thenCompose(keys -> note(
+                            keys.stream().filter(key -> isInherited(key.key())).toList(), this::isInheritedPage));
         }
         return listed.thenCompose(done -> {
             List<Stored> sorted =
@@ -72,14 +79,29 @@ final class LostManifestRebuilder {
     }
 
     /** A former cluster may have run on. At the offsets that it uploaded then, this log has a later leader epoch. */
-    private boolean isInherited(ObjectStore.Listed listed) {
-        return RemoteObjectKeys.parse(listed.key())
-                .filter(name -> name.kind().equals(RemoteObjectKeys.OBJECT)
-                        && name.number() < extent.endOfEpoch((int) name.leaderEpoch()))
+    private boolean isInherited(String key) {
+        return RemoteObjectKeys.parse(key)
+                .filter(name -> name.number() < extent.endOfEpoch((int) name.leaderEpoch()))
                 .isPresent();
     }
 
-    private CompletableFuture<Void> note(List<ObjectStore.Listed> keys) {
+    private boolean isInheritedPage(List<RemoteObject> objects) {
+        return objects.getLast().nextOffset() <= inheritedEnd
+                && objects.stream().allMatch(object -> isInherited(object.key()));
+    }
+
+    /** A trimmed object does not count, because it may be the copy of an inherited one. */
+    private long firstUploadedOffset(List<ObjectStore.Listed> keys) {
+        return keys.stream()
+                .map(ObjectStore.Listed::key)
+                .filter(key -> key.endsWith(RemoteObjectKeys.OBJECT) && !RemoteObjectKeys.isTrimmed(key))
+                .flatMap(key -> RemoteObjectKeys.parse(key).stream())
+                .mapToLong(RemoteObjectKeys.Name::number)
+                .min()
+                .orElse(extent.endOffset());
+    }
+
+    private CompletableFuture<Void> note(List<ObjectStore.Listed> keys, Predicate<List<RemoteObject>> isUsablePage) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (ObjectStore.Listed listed : keys) {
             RemoteObjectKeys.Name name = RemoteObjectKeys.parse(listed.key())
@@ -91,26 +113,21 @@ final class LostManifestRebuilder {
                     && name.kind().equals(RemoteObjectKeys.PAGE)
                     && name.number() > extent.startOffset()) {
                 // A page that holds the start may have been unfolded, and be about to be deleted.
-                done = done.thenCompose(before -> RemoteObjectDownloader.unlessLost(page(listed.key())))
-                        // A page of pages may list one that is lost.
-                        .thenAccept(page -> page.filter(entry -> !entry.isPageOfPages())
-                                .ifPresent(entry -> pagesByEnd.put(entry.nextOffset(), entry)));
+                done = done.thenCompose(before -> RemoteObjectDownloader.unlessLost(downloader.page(listed.key())))
+                        .thenAccept(page -> page.filter(isUsablePage)
+                                .map(objects -> RemoteObject.page(listed.key(), objects))
+                                // A page of pages may list one that is lost.
+                                .filter(entry -> !entry.isPageOfPages())
+                                // This cluster's own pages come first, and are preferred.
+                                .ifPresent(entry -> pagesByEnd.putIfAbsent(entry.nextOffset(), entry)));
             }
         }
         return done;
     }
 
-    private CompletableFuture<RemoteObject> page(String key) {
-        return downloader.page(key).thenApply(objects -> RemoteObject.page(key, objects));
-    }
-
     private CompletableFuture<List<RemoteObject>> findBelow(long end, int openedCount) {
         if (end <= extent.startOffset()) {
             return CompletableFuture.completedFuture(List.copyOf(found));
-        }
-        // The last entry of a manifest is no page.
-        if (!found.isEmpty() && pagesByEnd.containsKey(end)) {
-            return take(pagesByEnd.get(end));
         }
         while (!candidates.isEmpty() && candidates.getFirst().name().number() >= end) {
             candidates.removeFirst();
@@ -127,9 +144,13 @@ final class LostManifestRebuilder {
                         .orElseGet(() -> findBelow(end, openedCount + 1)));
     }
 
+    /** Takes an object, and the pages before it. So the last entry of the manifest is no page. */
     private CompletableFuture<List<RemoteObject>> take(RemoteObject entry) {
         found.addFirst(entry);
-        return findBelow(entry.baseOffset(), 0);
+        while (pagesByEnd.containsKey(found.getFirst().baseOffset())) {
+            found.addFirst(pagesByEnd.remove(found.getFirst().baseOffset()));
+        }
+        return findBelow(found.getFirst().baseOffset(), 0);
     }
 
     /** The time of the last upload keeps an object at least long enough. */

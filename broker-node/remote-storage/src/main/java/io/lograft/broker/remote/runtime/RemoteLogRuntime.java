@@ -8,6 +8,7 @@ import io.lograft.broker.remote.RemoteLogStateMachine;
 import io.lograft.broker.remote.format.BackedUpRetentionSettings;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
@@ -96,6 +97,10 @@ final class RemoteLogRuntime {
 
     RemoteUploadStatus state() {
         return new RemoteUploadStatus(overdueMs(), lastFailure);
+    }
+
+    void reportLostPage(RemoteObject page) {
+        core.reportLostPage(page);
     }
 
     void uploadNow(long belowOffset) {

@@ -6,6 +6,7 @@ import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.RemoteLogStateMachine;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.image.ClusterImage;
@@ -94,6 +95,16 @@ public final class RemoteLogScheduler {
     public void uploadNow(PartitionId id, long belowOffset) {
         context.loop()
                 .execute(() -> Optional.ofNullable(led.get(id)).ifPresent(runtime -> runtime.uploadNow(belowOffset)));
+    }
+
+    /** Tells the leader of a page's partition that a reader has found it lost. It is ignored unless that is led here. */
+    public void reportLostPage(RemoteObject page) {
+        context.loop()
+                .execute(() -> led.forEach((id, runtime) -> {
+                    if (RemoteObjectKeys.isOfPartition(page.key(), id)) {
+                        runtime.reportLostPage(page);
+                    }
+                }));
     }
 
     private void tick() {

@@ -130,4 +130,33 @@ final class RemoteChunkCacheTest {
 
         assertThat(downloads).isEqualTo(17);
     }
+
+    private void load(long offset, long base, long end) {
+        RemoteObjectIndex index =
+                new RemoteObjectIndex(List.of(new RemoteObjectIndex.Chunk(base, end, 0, CHUNK_BYTES, 0, 0)), List.of());
+        cache.request(spot(0, offset), new RemoteChunkCache.Origin() {
+            @Override
+            public CompletableFuture<RemoteChunkCache.Location> locate(long wanted) {
+                return CompletableFuture.completedFuture(new RemoteChunkCache.Location(null, index, 0));
+            }
+
+            @Override
+            public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
+                return CompletableFuture.completedFuture(BYTES);
+            }
+        });
+    }
+
+    @Test
+    void aRepairedObjectReplacesThePartsThatWereReadWhileItWasDamaged() {
+        load(0, 0, 10);
+        load(10, 10, 20);
+        cache.leave(spot(0, 10));
+
+        load(20, 0, 30);
+
+        assertThat(cache.find(spot(0, 20))).isPresent();
+        assertThat(cache.usedBytes()).isEqualTo(CHUNK_BYTES);
+        assertThat(read(20, 5)[19]).isPositive();
+    }
 }

@@ -17,11 +17,13 @@ import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -391,7 +393,7 @@ final class LostClusterTest {
     }
 
     @Test
-    void theRestoredClusterNeedsNoManifestOrPageOfTheOriginal() {
+    void aRestoredClusterWithFewPagesNeedsNoManifestOrPageOfTheOriginal() {
         assertThat(keys(second, "cluster/", ".page")).isNotEmpty();
         run(from(URL));
 
@@ -399,6 +401,126 @@ final class LostClusterTest {
         second.reelect();
 
         assertRestored();
+    }
+
+    /** Returns the pages that the restored cluster has not copied. */
+    private List<RemoteObject> restoreWithManyPages() {
+        upload(original, 650);
+        original.pass(10_000);
+        second.store.objects.clear();
+        second.store.objects.putAll(original.store.objects);
+        run(from(URL));
+        return second.manifest().entries().stream()
+                .filter(entry -> entry.isPage() && entry.key().startsWith("cluster/"))
+                .toList();
+    }
+
+    @Test
+    void uploadsContinueAfterTheOriginalHasDeletedAPageAndItsObjects() {
+        RemoteObject page = restoreWithManyPages().getFirst();
+        lose(key -> key.startsWith("cluster/")
+                && RemoteObjectKeys.parse(key)
+                        .filter(name -> name.number() < page.nextOffset())
+                        .isPresent());
+        second.deleteRecords(page.baseOffset());
+        second.pass(10_000);
+        second.store.calls.clear();
+
+        upload(second, 20);
+        second.pass(20_000);
+
+        assertThat(second.manifest().entries().getFirst()).isEqualTo(page);
+        assertThat(second.pointer().extent().endOffset()).isEqualTo(second.log().logEndOffset());
+        assertThat(second.store.calls).as("further searches").noneMatch(call -> call.startsWith("list cluster/"));
+    }
+
+    @Test
+    void aLostPageOfTheOriginalIsReplacedByItsObjects() {
+        RemoteObject page = restoreWithManyPages().getFirst();
+        lose(page.key()::equals);
+
+        second.readFrom(page.baseOffset());
+        second.pass(5_000);
+
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 800));
+    }
+
+    @Test
+    void aLostPageOfPagesStopsNeitherKindOfRestore() {
+        upload(original, 650);
+        original.pass(10_000);
+        RemoteObject lost = original.downloads()
+                .pagesOfPages(original.pointer().manifestKey())
+                .join()
+                .getLast();
+        original.store.objects.remove(lost.key());
+        second.store.objects.clear();
+        second.store.objects.putAll(original.store.objects);
+
+        ManifestPointerRecovery recovery = ManifestPointerRecovery.of(original.image(), RestoreRig.bucket(original));
+        run(from(URL));
+        second.readFrom(lost.baseOffset());
+        second.pass(5_000);
+
+        assertThat(recovery.image().remote().log(ORDERS)).isEqualTo(original.pointer());
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 800));
+    }
+
+    @Test
+    void aRebuildTakesTheOriginalsPagesWithoutOpeningTheirObjects() {
+        List<RemoteObject> inherited = restoreWithManyPages();
+        lose(key -> key.startsWith("second/") && key.endsWith(".manifest"));
+        second.store.calls.clear();
+
+        second.reelect();
+        second.pass(10_000);
+
+        long opened = second.store.calls.stream()
+                .filter(call -> call.startsWith("get cluster/") && call.endsWith(".log"))
+                .distinct()
+                .count();
+        assertThat(inherited).isNotEmpty();
+        assertThat(opened).isLessThan(10);
+        assertThat(second.manifest().entries()).containsAll(inherited);
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 800));
+    }
+
+    @Test
+    void aClusterWithOlderBrokersGetsNoPageOfPages() {
+        second.apply(List.of(new MetadataRecord.ClusterRecord("second", Feature.NESTED_PAGES.version() - 1)));
+
+        assertThat(restoreWithManyPages()).isNotEmpty();
+        assertThat(second.downloads()
+                        .pagesOfPages(second.pointer().manifestKey())
+                        .join())
+                .isEmpty();
+    }
+
+    @Test
+    void aLostPageKeepsOnlyItsOwnKeysFromTheCleanupAfterATakeOver() {
+        RemoteObject page = restoreWithManyPages().getFirst();
+        String unnamed = new RemoteObjectKeys(RemoteObjectKeys.ofPartition("cluster", ORDERS), 0)
+                .key(RemoteObjectKeys.PAGE, page.baseOffset(), 1);
+        second.store.objects.put(unnamed, second.store.objects.remove(page.key()));
+        run(from(URL).setTakeOver(true));
+
+        sweepAfterTheTakeOver();
+
+        assertThat(keys(second, "cluster/", ".manifest")).isEmpty();
+        assertThat(second.store.objects).containsKey(unnamed);
+    }
+
+    @Test
+    void aSecondRestoreDoesNotCountInheritedObjectsAsVerified() {
+        run(from(URL));
+        RestoreBucketLister bucket = RestoreRig.bucket(second);
+
+        RestoreManifestSelection selection = bucket.store()
+                .listAll(RemoteObjectKeys.ofPartition("second", ORDERS))
+                .thenCompose(listed -> RestoreManifestSelection.select(bucket, listed))
+                .join();
+
+        assertThat(selection.chosen().orElseThrow().isVerified()).isFalse();
     }
 
     @Test

@@ -57,6 +57,7 @@ import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.tiering.SimTiering;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
@@ -129,8 +130,12 @@ final class CombinedBroker {
         store = lease.guard(run.bucket().callsOf(process));
         loops = process.threads().loops("coordinator", 1, member.clocks());
         uploads = startUploads();
-        RemoteLogReader remote =
-                new RemoteLogReader(store, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), remoteLoop);
+        RemoteLogReader remote = new RemoteLogReader(
+                store,
+                SimTiering.readerSizes(process, CACHE_BYTES),
+                RemoteTransferRateLimiter.unlimited(),
+                remoteLoop,
+                uploads::reportLostPage);
         member.repairs().readBucketBy(remote.repairs()::read);
         intakes = new ProduceBatchDispatcher.Environment(member.registry(), facts, loops);
         offsets =

@@ -26,6 +26,7 @@ import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.tiering.SimBucket;
+import io.lograft.broker.sim.tiering.SimTiering;
 import io.lograft.broker.sim.transaction.SimTransactionHost;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
@@ -82,9 +83,15 @@ final class DamagedBroker {
                 loop,
                 process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
                 world::nextLong);
-        new RemoteLogScheduler(context, UPLOADS, partition -> StateMachineInterceptor.none())
-                .start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
-        RemoteLogReader remote = new RemoteLogReader(store, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), loop);
+        RemoteLogScheduler uploads =
+                new RemoteLogScheduler(context, UPLOADS, partition -> StateMachineInterceptor.none());
+        uploads.start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
+        RemoteLogReader remote = new RemoteLogReader(
+                store,
+                SimTiering.readerSizes(process, CACHE_BYTES),
+                RemoteTransferRateLimiter.unlimited(),
+                loop,
+                uploads::reportLostPage);
         process.member().repairs().readBucketBy(remote.repairs()::read);
         return remote;
     }

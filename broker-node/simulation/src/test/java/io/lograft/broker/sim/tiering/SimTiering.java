@@ -91,11 +91,24 @@ public final class SimTiering {
                 loop,
                 process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
                 world::nextLong);
-        new RemoteLogScheduler(context, settings, partition -> new TieringMistakes(cluster, process, partition))
-                .start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
-        RemoteLogReader reader = new RemoteLogReader(calls, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), loop);
+        RemoteLogScheduler uploads = new RemoteLogScheduler(
+                context, settings, partition -> new TieringMistakes(cluster, process, partition));
+        uploads.start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
+        RemoteLogReader reader = new RemoteLogReader(
+                calls,
+                readerSizes(process, CACHE_BYTES),
+                RemoteTransferRateLimiter.unlimited(),
+                loop,
+                uploads::reportLostPage);
         process.member().repairs().readBucketBy(reader.repairs()::read);
         return reader;
+    }
+
+    /** Simulated objects are all small, so every second broker reads them as it would read large ones. */
+    public static RemoteLogReader.Sizes readerSizes(SimProcess process, long cacheBytes) {
+        return process.brokerId().value() % 2 == 0
+                ? new RemoteLogReader.Sizes(cacheBytes, 0, 0)
+                : new RemoteLogReader.Sizes(cacheBytes, 0);
     }
 
     // ---- faults

@@ -1,0 +1,74 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides when a missing or damaged page leads to a rebuild of the partition's manifest. Owned by: its
+ * {@link RemoteLogStateMachine}.
+ */
+final class LostPageTracker {
+    private final RemoteObjectKeys keys;
+    private final RemoteLogLimits limits;
+
+    /** The page that was last found lost, until the leader acts on it. */
+    private Optional<RemoteObject> reported = Optional.empty();
+
+    /** The first entry of the manifest, if it could not be unfolded. */
+    private Optional<RemoteObject> skipped = Optional.empty();
+
+    private long skippedUntilMs;
+    private long foreignRebuildAtMs = Long.MIN_VALUE;
+
+    LostPageTracker(RemoteObjectKeys keys, RemoteLogLimits limits) {
+        this.keys = keys;
+        this.limits = limits;
+    }
+
+    void report(RemoteObject page) {
+        reported = Optional.of(page);
+    }
+
+    /** Reports the manifest's first entry, and skips it for a while, so that uploads continue if no rebuild succeeds. */
+    void unfoldingFailed(RemoteObject page, long nowMs) {
+        report(page);
+        skipped = Optional.of(page);
+        skippedUntilMs = nowMs + limits.deleteDelayMs();
+    }
+
+    boolean isSkipped(RemoteObject page, long nowMs) {
+        return nowMs < skippedUntilMs && skipped.filter(page::equals).isPresent();
+    }
+
+    /** Forgets a report, because it may be about a manifest that is being replaced. */
+    void forget() {
+        reported = Optional.empty();
+    }
+
+    /**
+     * Returns true once if the manifest with these entries is to be rebuilt. A former cluster that still runs deletes its
+     * pages and objects as they expire, and then no rebuild succeeds. So its pages cause only one for each sweep interval.
+     */
+    boolean takeRebuild(List<RemoteObject> entries, long nowMs) {
+        Optional<RemoteObject> lost = reported.filter(page -> entries.stream().anyMatch(entry -> leadsTo(entry, page)));
+        reported = Optional.empty();
+        if (lost.isEmpty() || lost.get().key().startsWith(keys.prefix())) {
+            return lost.isPresent();
+        }
+        if (nowMs < foreignRebuildAtMs) {
+            return false;
+        }
+        foreignRebuildAtMs = nowMs + limits.sweepIntervalMs();
+        return true;
+    }
+
+    /** A page that has expired, or that was replaced by its entries, is deleted and not lost. */
+    private static boolean leadsTo(RemoteObject entry, RemoteObject page) {
+        return entry.equals(page)
+                || (entry.level() > page.level()
+                        && entry.baseOffset() <= page.baseOffset()
+                        && page.nextOffset() <= entry.nextOffset());
+    }
+}
