@@ -8,18 +8,98 @@ import io.lograft.broker.remote.store.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Downloads and verifies a partition's data from remote storage: manifests (lists of uploaded objects), pages of those
  * lists, and each object's index and chunks of batches. Thread-safe.
  */
 public record RemoteObjectDownloader(AsyncObjectStore store) {
+    /** How many pages of pages are downloaded at a time. */
+    private static final int PARALLEL_PAGES_MAX = 16;
+
+    /** Downloads a manifest, and replaces its pages of pages with their entries. So each of its pages lists data objects. */
     public CompletableFuture<RemoteManifest> manifest(String key) {
+        return storedManifest(key)
+                .thenCompose(stored -> expand(stored.entries()).thenApply(stored::withEntries));
+    }
+
+    /** Like {@link #manifest}, but a page of pages that is missing or damaged keeps its entry, as any other page does. */
+    public CompletableFuture<RemoteManifest> manifestDespiteLostPages(String key) {
+        Set<RemoteObject> lost = ConcurrentHashMap.newKeySet();
+        Function<RemoteObject, CompletableFuture<List<RemoteObject>>> download = page -> unlessLost(matchingPage(page))
+                .thenApply(entries -> entries.orElseGet(() -> {
+                    lost.add(page);
+                    return List.of(page);
+                }));
+        return storedManifest(key)
+                .thenCompose(stored -> expand(stored.entries(), lost, download).thenApply(stored::withEntries));
+    }
+
+    /** Downloads a manifest as it is stored. Its size is nearly the same for any length of history. */
+    public CompletableFuture<RemoteManifest> storedManifest(String key) {
         return decoded(store.get(key), bytes -> RemoteManifestCodec.decode(key, bytes));
+    }
+
+    /** Returns the pages that a manifest references, but that {@link #manifest} leaves out. */
+    public CompletableFuture<List<RemoteObject>> pagesOfPages(String manifestKey) {
+        List<RemoteObject> pages = new ArrayList<>();
+        return storedManifest(manifestKey)
+                .thenCompose(stored -> expand(stored.entries(), Set.of(), page -> {
+                    pages.add(page);
+                    return matchingPage(page);
+                }))
+                .thenApply(expanded -> pages);
+    }
+
+    private CompletableFuture<List<RemoteObject>> expand(List<RemoteObject> entries) {
+        return expand(entries, Set.of(), this::matchingPage);
+    }
+
+    private CompletableFuture<List<RemoteObject>> expand(
+            List<RemoteObject> entries,
+            Set<RemoteObject> skipped,
+            Function<RemoteObject, CompletableFuture<List<RemoteObject>>> download) {
+        Map<RemoteObject, CompletableFuture<List<RemoteObject>>> downloads = new LinkedHashMap<>();
+        entries.stream()
+                .filter(entry -> entry.isPageOfPages() && !skipped.contains(entry))
+                .limit(PARALLEL_PAGES_MAX)
+                .forEach(page -> downloads.put(page, download.apply(page)));
+        if (downloads.isEmpty()) {
+            return CompletableFuture.completedFuture(entries);
+        }
+        return CompletableFuture.allOf(downloads.values().toArray(CompletableFuture<?>[]::new))
+                .thenCompose(done -> expand(
+                        entries.stream()
+                                .flatMap(entry -> downloads.containsKey(entry)
+                                        ? downloads.get(entry).resultNow().stream()
+                                        : Stream.of(entry))
+                                .toList(),
+                        skipped,
+                        download));
+    }
+
+    /** Downloads a page, and reports it as damaged unless its entries have the offsets and the level that they should. */
+    public CompletableFuture<List<RemoteObject>> matchingPage(RemoteObject page) {
+        return decoded(store.get(page.key()), bytes -> {
+            List<RemoteObject> entries = RemoteManifestCodec.decodePage(page.key(), bytes);
+            if (entries.isEmpty()
+                    || entries.getFirst().baseOffset() != page.baseOffset()
+                    || entries.getLast().nextOffset() != page.nextOffset()
+                    || entries.stream().anyMatch(entry -> entry.level() != page.level() - 1)) {
+                throw ObjectStoreException.damaged(page.key(), "it does not match its entry in the manifest");
+            }
+            return entries;
+        });
     }
 
     public CompletableFuture<List<RemoteObject>> page(RemoteObject page) {
@@ -32,6 +112,10 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
 
     /** The objects of these entries, with each page replaced by those that it lists. One page at a time. */
     public CompletableFuture<List<RemoteObject>> objects(List<RemoteObject> entries) {
+        return expand(entries).thenCompose(this::objectsOfExpanded);
+    }
+
+    private CompletableFuture<List<RemoteObject>> objectsOfExpanded(List<RemoteObject> entries) {
         List<RemoteObject> objects = new ArrayList<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (RemoteObject entry : entries) {

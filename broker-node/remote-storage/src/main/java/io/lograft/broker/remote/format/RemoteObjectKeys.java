@@ -24,6 +24,8 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     public static final String MANIFEST = ".manifest";
 
+    private static final String UNFINISHED = ".part";
+
     private static final Pattern NAME =
             Pattern.compile("(?:.*/)?0(\\d{19})-(\\d{10})-\\p{XDigit}{16}(\\.log|\\.page|\\.manifest)(\\.part)?");
 
@@ -42,6 +44,11 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     public static String ofPartition(String clusterId, PartitionId partition) {
         return ofTopic(clusterId, partition.topic()) + partition.partition() + "/";
+    }
+
+    /** Returns true if the key belongs to this partition, in any cluster. */
+    public static boolean isOfPartition(String key, PartitionId partition) {
+        return key.contains(ofPartition("", partition));
     }
 
     /** Returns a text that sorts just before a partition's keys with this number, and after those with lower ones. */
@@ -68,6 +75,11 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     public String key(String kind, long number, long random) {
         return String.format(Locale.ROOT, "%s%020d-%010d-%016x%s", prefix, number, leaderEpoch, random, kind);
+    }
+
+    /** Returns the key that an unfinished write to a directory will have, or any other key as it is. */
+    public static String whole(String key) {
+        return key.endsWith(UNFINISHED) ? key.substring(0, key.length() - UNFINISHED.length()) : key;
     }
 
     /** Returns the key for the copy of an object without its expired records. */

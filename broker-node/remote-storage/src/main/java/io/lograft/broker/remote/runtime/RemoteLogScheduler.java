@@ -6,6 +6,7 @@ import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.RemoteLogStateMachine;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.image.ClusterImage;
@@ -38,6 +39,7 @@ public final class RemoteLogScheduler {
     private final RemoteLogLimits limits;
     private final Function<PartitionId, StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect>> interceptors;
     private final RemoteUploadQueue uploads;
+    private final RemoteSweepQueue sweeps;
     private final DeletedTopicObjectPurger deletedTopics;
     private final Map<PartitionId, RemoteLogRuntime> led = new TreeMap<>();
     private long seenIndex = -1;
@@ -53,6 +55,7 @@ public final class RemoteLogScheduler {
         this.limits = settings.limits();
         this.interceptors = interceptors;
         this.uploads = new RemoteUploadQueue(context, settings);
+        this.sweeps = new RemoteSweepQueue(context.loop(), limits);
         this.deletedTopics = new DeletedTopicObjectPurger(context, settings.topicDeleteDelayMs());
     }
 
@@ -92,6 +95,16 @@ public final class RemoteLogScheduler {
     public void uploadNow(PartitionId id, long belowOffset) {
         context.loop()
                 .execute(() -> Optional.ofNullable(led.get(id)).ifPresent(runtime -> runtime.uploadNow(belowOffset)));
+    }
+
+    /** Tells the leader of a page's partition that a reader has found it lost. It is ignored unless that is led here. */
+    public void reportLostPage(RemoteObject page) {
+        context.loop()
+                .execute(() -> led.forEach((id, runtime) -> {
+                    if (RemoteObjectKeys.isOfPartition(page.key(), id)) {
+                        runtime.reportLostPage(page);
+                    }
+                }));
     }
 
     private void tick() {
@@ -137,6 +150,7 @@ public final class RemoteLogScheduler {
                                 new TieredLeaderPartition(context, id, image.nameOf(id), partition.leaderEpoch()),
                                 core,
                                 uploads,
+                                sweeps,
                                 interceptors.apply(id)));
             }
         }
