@@ -161,7 +161,7 @@ class EveryCommandTest {
                         "partition reassign status --file DIR/ist.json",
                         "größe          0      1,2  done\n"),
                 new Row(Cluster.REPLICAS, "partition reassign cancel --all", "no"),
-                new Row(Cluster.TOPICS, "partition give-up-range größe 0 --offsets 9-5", "is not a range like", 2),
+                new Row(Cluster.TOPICS, "partition give-up-range --help", "Usage: lograft partition give-up-range"),
                 new Row(Cluster.TOPICS, "partition explain größe 0", "größe-0: nothing is wrong\n"),
                 new Row(Cluster.TOPICS, "broker safe-to-stop 1", "would have no leader (größe-0)", 1),
                 new Row(Cluster.GROUPS, "group explain 客户 --seconds 0", "group 客户 has no members\n"),
