@@ -194,7 +194,7 @@ final class FollowerRole {
         number++;
         state = State.ASKED;
         deadlineMs = nowMs + settings.lagTimeMaxMs();
-        // This loses no record: the log is empty, or the records that the leader lacks are archived.
+        // Either the log is empty, or an unclean election has given up its records that the leader lacks.
         followsAsEmpty = isNeitherInSyncNorEligible()
                 && (lacksSupersededRecords || (log.hasLostProducers() && log.logStartOffset() == log.logEndOffset()));
         effects.add(new ReplicaEffect.SendFollow(
@@ -270,7 +270,7 @@ final class FollowerRole {
         if (!startsOver
                 && isUncleanSince()
                 && isNeitherInSyncNorEligible()
-                && target < Math.min(log.logEndOffset(), log.compactedBelow())) {
+                && target < Math.min(log.logEndOffset(), log.compactionReach())) {
             lacksSupersededRecords = true;
             retryFollow(nowMs, effects);
             return Optional.empty();

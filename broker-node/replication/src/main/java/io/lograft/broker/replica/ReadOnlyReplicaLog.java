@@ -67,6 +67,11 @@ public interface ReadOnlyReplicaLog {
         return 0;
     }
 
+    /** Returns the offset below which records may have made compaction remove older ones, also in an unfinished run. */
+    default long compactionReach() {
+        return compactedBelow();
+    }
+
     /**
      * Returns true if batches below the log start were lost, together with their producer state. A leader with such a
      * log cannot distinguish a retry of them from a sequence gap.

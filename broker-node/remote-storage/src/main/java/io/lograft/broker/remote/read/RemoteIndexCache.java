@@ -81,10 +81,17 @@ final class RemoteIndexCache {
         }
         return loadedPage(entry)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> download(entry).thenApply(objects -> {
-                    keep(entry.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
-                    return objects;
-                }));
+                .orElseGet(() -> download(entry).thenApply(objects -> keepPage(entry, objects)));
+    }
+
+    /** Loads a page of {@link #lastManifest}. That may be outdated, so a missing page is not reported as lost. */
+    void prefetch(RemoteObject page) {
+        var unused = downloader.page(page).thenApply(objects -> keepPage(page, objects));
+    }
+
+    private List<RemoteObject> keepPage(RemoteObject page, List<RemoteObject> objects) {
+        keep(page.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
+        return objects;
     }
 
     private CompletableFuture<List<RemoteObject>> download(RemoteObject page) {

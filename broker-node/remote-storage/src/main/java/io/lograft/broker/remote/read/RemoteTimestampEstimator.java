@@ -62,7 +62,7 @@ final class RemoteTimestampEstimator {
                 return among(objects.get(), beforeMs, offset);
             }
             if (mayLoad(entry.key())) {
-                catalog.objects(entry);
+                catalog.prefetch(entry);
             }
         }
         double share =

@@ -73,6 +73,11 @@ public record ReplicaLogAdapter(PartitionLog log) implements ReadOnlyReplicaLog 
     }
 
     @Override
+    public long compactionReach() {
+        return log.compactionReach();
+    }
+
+    @Override
     public boolean hasLostProducers() {
         return log.hasLostProducers();
     }

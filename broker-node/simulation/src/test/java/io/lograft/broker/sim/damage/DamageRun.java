@@ -318,6 +318,7 @@ final class DamageRun {
                             > range.endOffset() - range.startOffset()) {
                 return false;
             }
+            throw Invariant.DAMAGE_HEALS.broken("giving up " + range + " has failed: " + refused.getMessage());
         }
         result.join()
                 .aborted()
