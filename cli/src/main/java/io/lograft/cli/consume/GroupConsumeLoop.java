@@ -60,6 +60,7 @@ final class GroupConsumeLoop {
             String rack) {}
 
     private final Task task;
+    private final DamagedRangePolicy atDamage;
     private final RecordPrinter printer;
     private final CliContext context;
     private final Map<TopicPartition, Long> ends = new HashMap<>();
@@ -79,6 +80,7 @@ final class GroupConsumeLoop {
 
     GroupConsumeLoop(Task task, RecordPrinter printer, CliContext context) {
         this.task = task;
+        this.atDamage = task.isUntilEnd() ? DamagedRangePolicy.FAIL : DamagedRangePolicy.WAIT;
         this.printer = printer;
         this.context = context;
     }
@@ -131,7 +133,7 @@ final class GroupConsumeLoop {
                 return false;
             }
             commitIfDue();
-            List<ConsumerRecord> polled = consumer.poll(POLL);
+            List<ConsumerRecord> polled = atDamage.poll(consumer, POLL);
             List<ConsumerRecord> records =
                     polled.stream().filter(this::isWanted).limit(left).toList();
             if (!printer.print(records)) {

@@ -36,11 +36,13 @@ final class StandaloneConsumeLoop {
             String rack) {}
 
     private final Task task;
+    private final DamagedRangePolicy atDamage;
     private final RecordPrinter printer;
     private long left;
 
     StandaloneConsumeLoop(Task task, RecordPrinter printer) {
         this.task = task;
+        this.atDamage = task.isUntilEnd() ? DamagedRangePolicy.FAIL : DamagedRangePolicy.WAIT;
         this.printer = printer;
         this.left = task.maxMessages();
     }
@@ -118,7 +120,7 @@ final class StandaloneConsumeLoop {
                 && !Thread.currentThread().isInterrupted()
                 && !(task.isUntilEnd() && isAtEnd(consumer, ends))
                 && printer.hasReader()) {
-            List<ConsumerRecord> records = consumer.poll(POLL).stream()
+            List<ConsumerRecord> records = atDamage.poll(consumer, POLL).stream()
                     .filter(record -> !task.isUntilEnd() || record.offset() < ends.get(record.topicPartition()))
                     .limit(left)
                     .toList();

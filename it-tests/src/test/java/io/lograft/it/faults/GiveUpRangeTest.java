@@ -138,6 +138,8 @@ class GiveUpRangeTest {
     private void assertCommandsAndHttpNameRange() throws Exception {
         operator.sees(
                 "consume orders --from-beginning --until-end", "(?s)^first\n.*error: RECORDS_DAMAGED: .*" + GIVE_UP);
+        operator.sees(
+                "consume orders --from-beginning --timeout-ms 8000", "(?s)^first\n.*cannot be read.*offsets 1 to 1");
         operator.sees("cluster health", "2 replicas are damaged.*no intact copy");
         operator.sees("partition explain orders 0", GIVE_UP);
         try (HttpClient http = HttpClient.newHttpClient()) {

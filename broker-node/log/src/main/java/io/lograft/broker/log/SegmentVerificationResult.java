@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.damage.DamagedRange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,9 +14,11 @@ public final class SegmentVerificationResult {
     private long nextOffset;
     private int sizeBytes;
     private boolean isKnownDamageGone;
+    /** Whether the file was deleted while it was open. Its records would vanish when it is closed. */
+    private boolean isUnlinked;
 
     /** Verifies from the batch at this offset until {@code bytesMax} intact bytes are read, or the segment ends. */
-    SegmentVerificationResult(LogView view, long offset, int bytesMax) throws IOException {
+    SegmentVerificationResult(FileStore store, LogView view, long offset, int bytesMax) throws IOException {
         truncations = view.truncations();
         nextOffset = Math.max(offset, view.segment(0).baseOffset());
         segment = view.segment(view.segmentOf(nextOffset));
@@ -38,6 +41,7 @@ public final class SegmentVerificationResult {
             }
             nextOffset = Math.max(nextOffset, walker.nextOffset());
         }
+        isUnlinked = damage.isEmpty() && !store.exists(segment.log().path());
         if (isSealed) {
             segment.log().evict(walker.nextPosition());
         }
@@ -58,22 +62,22 @@ public final class SegmentVerificationResult {
     }
 
     /**
-     * Returns true if the segment should be rebuilt without another copy: an index is unreadable, damaged batches can be read
+     * Returns true if the segment should be rebuilt without another copy: a file is unlinked or unreadable, damaged batches can be read
      * again, or they are deleted already. Reads the indexes.
      */
     public boolean needsRebuild(long logStartOffset) throws IOException {
         return isKnownDamageGone
                 || ranges().stream().anyMatch(range -> range.endOffset() <= logStartOffset)
-                || hasUnreadableIndex();
+                || hasUnusableFile();
     }
 
-    /** Returns true if this verification has reached the end of a segment whose index is cut or unreadable. */
-    public boolean endsSegmentWithUnreadableIndex() throws IOException {
-        return nextOffset == segment.nextOffset() && hasUnreadableIndex();
+    /** Returns true if this verification has reached the end of a segment that is unlinked, or has an unreadable index. */
+    public boolean endsSegmentWithUnusableFile() throws IOException {
+        return nextOffset == segment.nextOffset() && hasUnusableFile();
     }
 
-    private boolean hasUnreadableIndex() throws IOException {
-        return !segment.offsets().isReadable() || !segment.times().isReadable();
+    private boolean hasUnusableFile() throws IOException {
+        return isUnlinked || !segment.offsets().isReadable() || !segment.times().isReadable();
     }
 
     List<SegmentDamage> damage() {

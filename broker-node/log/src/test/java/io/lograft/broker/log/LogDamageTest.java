@@ -248,6 +248,19 @@ final class LogDamageTest {
     }
 
     @Test
+    void aSegmentThatIsDeletedWhileItIsOpenIsWrittenAgain() throws IOException {
+        for (int index : List.of(1, peer.segments().size() - 1)) {
+            damage(Moment.RUNNING, () -> {
+                harness.log.read(peer.segments().get(index).baseOffset(), 1, END);
+                store.delete(segment(index));
+            });
+            assertThat(store.exists(segment(index))).isTrue();
+            killAndOpen();
+            assertThat(committed(harness.log)).isEqualTo(committed(peer));
+        }
+    }
+
+    @Test
     void aLogWhoseEndWasCutAfterAKillDoesNotOpen() {
         assertThatThrownBy(() -> damage(
                         Moment.KILLED, () -> store.cut(segment(peer.segments().size() - 1), 200)))

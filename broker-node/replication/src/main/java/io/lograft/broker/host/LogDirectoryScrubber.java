@@ -113,7 +113,7 @@ public final class LogDirectoryScrubber {
                     replica.log().damage().verify(point.offset(), VerifyReplicaHandler.STEP_BYTES);
             verifiedBytes.addAndGet(run.sizeBytes());
             run.ranges().forEach(range -> repairer.suspect(replica, range.startOffset()));
-            if (run.endsSegmentWithUnreadableIndex()) {
+            if (run.endsSegmentWithUnusableFile()) {
                 repairer.suspect(replica, run.nextOffset() - 1);
             }
             core.verified(run.nextOffset(), replica.log().logEndOffset());
