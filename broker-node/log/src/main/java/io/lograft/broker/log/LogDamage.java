@@ -88,7 +88,9 @@ public final class LogDamage {
 
     /** Verifies about so many bytes of one segment from an offset on, and passes over any damage. Any thread. */
     public SegmentVerificationResult verify(long offset, int bytesMax) throws IOException {
-        return LogReader.consistently(contents::view, view -> new SegmentVerificationResult(contents.files().store(), view, offset, bytesMax));
+        return LogReader.consistently(
+                contents::view,
+                view -> new SegmentVerificationResult(contents.files().store(), view, offset, bytesMax));
     }
 
     /** Returns the base offset of the segment that this log or index file belongs to, going by its name. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.io.FileStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
