@@ -121,6 +121,7 @@ class PlantedTroublesTest {
                         "CertificateExpiring",
                         "UserCertificateExpiring",
                         "ClientThrottled",
+                        "CompactionBehind",
                         "LeaderUnreachable",
                         "MirrorBehind",
                         "MirrorFailed",
