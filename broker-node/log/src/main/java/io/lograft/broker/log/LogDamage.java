@@ -106,8 +106,7 @@ public final class LogDamage {
             List<ProducerStateGap> gaps = result.damage().stream()
                     .filter(found -> found.placeholderEpoch().isPresent()
                             && !segment.get().damage().contains(found))
-                    .map(found ->
-                            new ProducerStateGap(found.range(), found.range().startOffset(), false))
+                    .map(found -> ProducerStateGap.UNKNOWN)
                     .toList();
             result.damage().forEach(segment.get()::addDamage);
             contents.damageChanged(contents.damage().known().withGaps(gaps));

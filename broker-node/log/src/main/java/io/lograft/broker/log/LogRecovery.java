@@ -3,7 +3,6 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.IntactBatchFinder.Boundary;
 import io.lograft.broker.log.IntactBatchFinder.KnownBatches;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.io.DiskFullException;
@@ -511,14 +510,24 @@ final class LogRecovery {
 
     /** Records the damage, before any snapshot is written that lacks its batches. */
     private KnownDamage storeDamage(List<ProducerStateGap> gaps, long start, long end) throws IOException {
-        // Without the file, any snapshot may lack batches. A gap over all offsets causes a replay of the whole log.
-        KnownDamage before = storedDamage.orElse(
-                KnownDamage.NONE.withGaps(List.of(new ProducerStateGap(new DamagedRange(0, Long.MAX_VALUE), 0, true))));
-        KnownDamage damage = before.withGaps(gaps).updated(DamagedRangeTracker.rangesOf(segments), start, end);
-        if (!damage.equals(before)) {
+        KnownDamage before = storedDamage.orElse(KnownDamage.NONE);
+        KnownDamage damage = before.withGaps(gaps)
+                .withGaps(hasLostGaps() ? List.of(ProducerStateGap.UNKNOWN) : List.of())
+                .updated(DamagedRangeTracker.rangesOf(segments), start, end);
+        if (storedDamage.isEmpty() || !damage.equals(before)) {
             files.writeDamage(damage);
         }
         return damage;
+    }
+
+    /** Returns true if the file of damaged ranges is damaged, or lacks a placeholder, which it does after its deletion. */
+    private boolean hasLostGaps() {
+        return storedDamage.isEmpty()
+                || segments.stream()
+                        .flatMap(segment -> segment.damage().stream())
+                        .filter(damage -> damage.placeholderEpoch().isPresent())
+                        .anyMatch(placeholder ->
+                                storedDamage.get().ranges().stream().noneMatch(placeholder.range()::overlaps));
     }
 
     /** The log start, which the history of epochs knows as well: its first epoch begins nowhere below. */

@@ -448,15 +448,23 @@ final class LogDamageTest {
         assertThat(new TruncatedLogArchive(store).list()).isEmpty();
     }
 
-    @Test
-    void aCopyThatHasLostItsListOfRangesStillReplaysThem() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "KILLED"})
+    void aCopyThatHasLostItsListOfRangesStillReplaysThem(Moment moment) throws IOException {
         damage(Moment.RUNNING, () -> flip(10, 66));
         copy();
-        harness.closeCleanly(END);
+        if (moment == Moment.STOPPED) {
+            harness.closeCleanly(END);
+        } else {
+            harness.flush();
+            harness.abandon();
+        }
         store.delete("orders-0/damaged-ranges");
         harness.open(1_000);
         Repairs.scrub(harness.log);
-        assertThat(harness.log.damage().known().gaps()).hasSize(1);
+        assertThatThrownBy(() -> Transactions.readCommitted(harness.log, 6, 10, 200))
+                .as("a transaction whose marker is in the range")
+                .isInstanceOf(DamagedRangeException.class);
         assertRepairs("without the file");
     }
 

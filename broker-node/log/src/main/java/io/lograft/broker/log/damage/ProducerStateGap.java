@@ -14,6 +14,9 @@ import io.lograft.broker.log.state.ProducerStates;
  *     could not be recognized
  */
 public record ProducerStateGap(DamagedRange range, long doubtfulFrom, boolean holdsWrites) {
+    /** Stands for gaps whose record is lost. Any snapshot may then lack batches, so the whole log is replayed. */
+    public static final ProducerStateGap UNKNOWN = new ProducerStateGap(new DamagedRange(0, Long.MAX_VALUE), 0, true);
+
     /**
      * Takes producer states past a damaged range, and returns its gap. Their open transactions no longer count as open. Otherwise
      * a leader would abort them as orphans, and that marker could end a newer transaction that began in the range.
