@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.GiveUpPlanner;
@@ -298,7 +299,7 @@ public final class LogDamage {
                         range.endOffset(),
                         atEnd.isPresent() ? end : contents.active().nextOffset());
         boolean isGap = known().gaps().stream().anyMatch(gap -> gap.range().overlaps(range));
-        Optional<ProducerStates> after = isGap
+        Optional<ProducerStates> after = isGap || (!before.openTransactions().isEmpty() && mayLackAborts(range))
                 ? Optional.empty()
                 : Optional.of(atEnd.map(ProducerStates::of).orElse(contents.producers()));
         return Optional.of(GiveUpPlanner.plan(
@@ -306,6 +307,16 @@ public final class LogDamage {
                 contents.epochs(),
                 new GiveUpPlanner.Surroundings(
                         before, after, nextMarkers, contents.view().aborted(range.startOffset(), range.endOffset()))));
+    }
+
+    /** The cleaner drops a segment's aborted transactions with their records, which other replicas may still have. */
+    private boolean mayLackAborts(DamagedRange range) {
+        long segmentStart = LeaderEpochReplay.segmentOf(contents.segments(), range.startOffset())
+                .baseOffset();
+        return !compactions.checkpoint().equals(CompactionCheckpoint.NOTHING)
+                || segmentStart
+                        < Math.max(
+                                maintenance.compactionReach(), contents.start().offset());
     }
 
     private Map<Long, TransactionMarker> firstMarkers(long from, long end) throws IOException {

@@ -31,7 +31,8 @@ public final class GiveUpPlanner {
      * What the log knows about the batches around a range.
      *
      * @param before the producer states at the range's start
-     * @param after the producer states at some offset behind the range; empty if they lack the range's batches
+     * @param after the producer states at some offset behind the range; empty if they lack the range's batches, or if
+     *     the log may have forgotten aborted transactions
      * @param nextMarkers each producer's first marker between the range and that offset
      * @param aborted the aborted transactions that overlap the range
      */

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lograft.broker.sim.SimWorkload;
 import io.lograft.broker.sim.world.PlantedMistakes;
@@ -29,6 +30,12 @@ class DamageSimulationTest {
                         workload + " seed " + seed + ": " + failure + "\n" + run.lastEvents(), failure);
             }
         }
+    }
+
+    @Test
+    void aCompactedLeaderDoesNotCommitAnAbortedTransactionWhenItGivesUpARange() {
+        assertThatCode(new DamageRun(37, SimWorkload.COMPACTED_TRANSACTIONS, DamageMistake.NONE)::run)
+                .doesNotThrowAnyException();
     }
 
     @Test
