@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.io.DiskFault;
 import java.io.IOException;
 
 /**
@@ -46,5 +47,11 @@ public sealed class CorruptLogException extends IOException permits DamagedRange
 
     public long offset() {
         return offset;
+    }
+
+    /** Returns true if a read has failed because of its file, which is damaged or unreadable. */
+    static boolean isDamage(IOException failed) {
+        return failed instanceof CorruptLogException
+                || DiskFault.unreadableFile(failed).isPresent();
     }
 }

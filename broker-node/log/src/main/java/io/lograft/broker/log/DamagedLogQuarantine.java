@@ -42,12 +42,10 @@ public final class DamagedLogQuarantine {
         this.store = store;
     }
 
-    /** Renames a log's directory durably, and returns its new name. One that was set aside before stays too, as it may have more records. */
-    String add(TopicPartition name, TopicId topic, Reason reason) throws IOException {
-        return adopt(name.toString(), name, topic, reason);
-    }
-
-    /** Sets the directory aside as a log of this partition, durably, and returns its new name. */
+    /**
+     * Sets the directory aside as a log of this partition, durably, and returns its new name. One that was set aside
+     * before stays too, as it may have more records.
+     */
     String adopt(String directory, TopicPartition name, TopicId topic, Reason reason) throws IOException {
         String suffix = reason == Reason.DAMAGED ? SUFFIX : REMOVED_SUFFIX;
         String rest = "-" + name.partition() + "." + topic;

@@ -1,6 +1,5 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -205,8 +204,7 @@ final class IndexFile {
             try {
                 return floor(key);
             } catch (IOException failed) {
-                if (failed instanceof CorruptLogException
-                        || DiskFault.unreadableFile(failed).isPresent()) {
+                if (CorruptLogException.isDamage(failed)) {
                     return -1;
                 }
                 throw failed;

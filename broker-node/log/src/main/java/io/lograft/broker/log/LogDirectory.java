@@ -480,7 +480,7 @@ public final class LogDirectory implements AutoCloseable {
     public String setAside(TopicPartition name, TopicId topicId, DamagedLogQuarantine.Reason reason)
             throws IOException {
         journals.keepFor(name.toString());
-        String renamed = new DamagedLogQuarantine(store).add(name, topicId, reason);
+        String renamed = new DamagedLogQuarantine(store).adopt(name.toString(), name, topicId, reason);
         forgetCheckpoints(name);
         return renamed;
     }

@@ -2,7 +2,6 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.IntactBatchFinder.Boundary;
 import io.lograft.broker.log.damage.DamagePlaceholder;
-import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
@@ -376,8 +375,7 @@ final class Segment {
         try {
             return shortcut.take();
         } catch (IOException failed) {
-            if (failed instanceof CorruptLogException
-                    || DiskFault.unreadableFile(failed).isPresent()) {
+            if (CorruptLogException.isDamage(failed)) {
                 return false;
             }
             throw failed;

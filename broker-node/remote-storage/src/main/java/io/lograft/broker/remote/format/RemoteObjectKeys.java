@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.format;
 
+import io.lograft.broker.remote.store.DirectoryObjectStore;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Locale;
@@ -23,8 +24,6 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
     private static final String TRIMMED_MARK = "c0ffffff";
 
     public static final String MANIFEST = ".manifest";
-
-    private static final String UNFINISHED = ".part";
 
     private static final Pattern NAME =
             Pattern.compile("(?:.*/)?0(\\d{19})-(\\d{10})-\\p{XDigit}{16}(\\.log|\\.page|\\.manifest)(\\.part)?");
@@ -79,7 +78,8 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
 
     /** Returns the key that an unfinished write to a directory will have, or any other key as it is. */
     public static String whole(String key) {
-        return key.endsWith(UNFINISHED) ? key.substring(0, key.length() - UNFINISHED.length()) : key;
+        String suffix = DirectoryObjectStore.UNFINISHED_SUFFIX;
+        return key.endsWith(suffix) ? key.substring(0, key.length() - suffix.length()) : key;
     }
 
     /** Returns the key for the copy of an object without its expired records. */
