@@ -115,8 +115,10 @@ public final class Operations {
      * @param doubtfulSources the places that may still have the records, such as "remote storage"
      * @param abortedTransactionOffsets the first offsets of the transactions that are aborted in this partition
      * @param lostState what the coordinator of an internal topic loses, for people; empty for other topics
+     * @param usedCopies copies that have the range, but are compacted so differently that deleted keys may return. If there
+     *     are any, the range is filled from them, and no record is given up. That needs {@link GiveUpMode#FORCED}
      */
-    public record GiveUpResult(List<String> doubtfulSources, List<Long> abortedTransactionOffsets, String lostState) {}
+    public record GiveUpResult(List<String> doubtfulSources, List<Long> abortedTransactionOffsets, String lostState, List<String> usedCopies) {}
 
     /**
      * The load of all partitions that have a leader.
@@ -254,7 +256,7 @@ public final class Operations {
                 reply -> new GiveUpResult(
                         List.copyOf(reply.getDoubtfulSourcesList()),
                         List.copyOf(reply.getAbortedTransactionOffsetsList()),
-                        reply.getLostState())));
+                        reply.getLostState(), List.copyOf(reply.getUsedCopiesList()))));
     }
 
     private DescribeLoadResponse withoutPartitions() {

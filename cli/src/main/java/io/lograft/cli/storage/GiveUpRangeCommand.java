@@ -44,7 +44,8 @@ final class GiveUpRangeCommand extends ConnectedCommand {
     @Option(
             names = "--force",
             description =
-                    "Also if remote storage or a kept copy may have the records, or a transaction must be aborted.")
+                    "Also if remote storage or a kept copy may have the records, a transaction must be aborted,"
+ + " or deleted keys may return.")
     private boolean isForced;
 
     @Option(names = "--execute", description = "Do not ask for confirmation.")
@@ -77,13 +78,14 @@ final class GiveUpRangeCommand extends ConnectedCommand {
             boolean changed,
             List<String> doubtfulSources,
             List<Long> abortedTransactionOffsets,
-            String lostState) {}
+            String lostState,
+            List<String> usedCopies) {}
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
         if (isDryRun || (!isExecute && Terminal.isInteractive())) {
             GiveUpResult plan = giveUp(cluster, GiveUpMode.DRY_RUN);
-            String preview = "would give up " + describe(plan);
+            String preview = (plan.usedCopies().isEmpty() ? "would give up " : "would fill ") + describe(plan);
             if (isDryRun) {
                 return CliCommandResult.of(json(plan, false), out -> {
                     preview.lines().forEach(out::println);
@@ -91,14 +93,16 @@ final class GiveUpRangeCommand extends ConnectedCommand {
                 });
             }
             preview.lines().forEach(context.err()::println);
-            if (!Terminal.confirms("Give up these records for good?", context.err())) {
+            String question = plan.usedCopies().isEmpty() ? "Give up these records for good?" : "Fill the range?";
+            if (!Terminal.confirms(question, context.err())) {
                 return CliCommandResult.of(json(plan, false), "nothing was changed");
             }
         }
         GiveUpResult result = giveUp(cluster, isForced ? GiveUpMode.FORCED : GiveUpMode.SAFE);
+        String done = (result.usedCopies().isEmpty() ? "gave up " : "filled ") + describe(result);
         return CliCommandResult.of(
                 json(result, true),
-                out -> ("gave up " + describe(result)).lines().forEach(out::println));
+                out -> done.lines().forEach(out::println));
     }
 
     private GiveUpResult giveUp(Lograft cluster, GiveUpMode mode) {
@@ -117,6 +121,8 @@ final class GiveUpRangeCommand extends ConnectedCommand {
         List<String> lines = new ArrayList<>();
         lines.add("offsets " + offsets.first() + " to " + offsets.last() + " of " + topic + "-" + number);
         result.doubtfulSources().forEach(source -> lines.add(source + " may still have these records" + condition));
+        result.usedCopies()
+                .forEach(copy -> lines.add(copy + " has these records, but deleted keys may return" + condition));
         result.abortedTransactionOffsets()
                 .forEach(
                         offset -> lines.add("this aborts the transaction that begins at offset " + offset + condition));
@@ -136,6 +142,7 @@ final class GiveUpRangeCommand extends ConnectedCommand {
                 isChanged,
                 result.doubtfulSources(),
                 result.abortedTransactionOffsets(),
-                result.lostState());
+                result.lostState(),
+                result.usedCopies());
     }
 }

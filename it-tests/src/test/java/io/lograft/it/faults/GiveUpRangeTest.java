@@ -1,5 +1,6 @@
 package io.lograft.it.faults;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -183,6 +184,46 @@ class GiveUpRangeTest {
         assertThat(operator.tries(GIVE_UP + " --execute").err()).contains("UNSAFE_CHANGE", "add --force");
         brokers.restart(List.of(follower));
         addReplica(cluster, follower);
+    }
+
+    @Test
+    void copiesThatMayBringBackDeletedKeysAreUsedWhenAnOperatorForcesIt() throws Exception {
+        start();
+        operator.runs("topic create orders --partitions 1 --replicas 2 -c cleanup.policy=compact");
+        List.of("a:early", "b:later", "c:last").forEach(one -> operator.pipes(one, "produce orders --key-separator :"));
+        operator.awaitsHealth();
+        brokers.stop(brokers.ids());
+        List<String> words = new ArrayList<>(List.of("early", "later"));
+        for (Path file : brokers.ids().stream()
+                .map(id -> segment(id, "orders"))
+                .filter(Files::exists)
+                .toList()) {
+            Files.writeString(
+                    file, Files.readString(file, ISO_8859_1).replace(words.removeFirst(), "WRONG"), ISO_8859_1);
+            // Each replica must now assume that it has removed tombstones which the other has not applied.
+            Files.writeString(file.resolveSibling("compaction-checkpoint"), "damaged");
+        }
+        brokers.restart(brokers.ids());
+
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            Eventually.holds(Operator.WAIT, "the leader knows its damage", () -> {
+                operator.tries("consume orders --from-beginning --timeout-ms 500");
+                return damageOfLeader(cluster).isPresent();
+            });
+            long offset = damageOfLeader(cluster).orElseThrow().offset();
+            String giveUp = "partition give-up-range orders:0 --offsets " + offset + "-" + offset;
+            operator.sees(giveUp + " --dry-run", "(?s)would fill .*broker . has these records, but deleted keys may");
+            assertThat(operator.tries(giveUp + " --execute").err()).contains("UNSAFE_CHANGE", "add --force");
+            assertThat(operator.runs(giveUp + " --execute --force")).startsWith("filled ");
+        }
+
+        operator.sees("consume orders --from-beginning --until-end", "^early\nlater\nlast");
+    }
+
+    private static Optional<DamagedReplica> damageOfLeader(Lograft cluster) {
+        return cluster.admin().operations().damagedReplicas().stream()
+                .filter(damaged -> partition(cluster).leader() == damaged.brokerId())
+                .findFirst();
     }
 
     @Test

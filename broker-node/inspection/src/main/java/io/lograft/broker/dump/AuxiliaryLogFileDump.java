@@ -90,6 +90,7 @@ final class AuxiliaryLogFileDump {
                             LogDumpFileNames.PARTITION_METADATA,
                             LogDumpFileNames.TRUNCATION_POINT,
                             LogDumpFileNames.COMPACTION,
+                            LogDumpFileNames.COMPACTION_COPY,
                             LogDumpFileNames.TOMBSTONE_HORIZON,
                             LogDumpFileNames.DAMAGED_RANGES,
                             LogDumpFileNames.RECOVERY_POINTS,
@@ -126,7 +127,7 @@ final class AuxiliaryLogFileDump {
                     LogDumpFileNames.HIGH_WATERMARKS,
                     LogDumpFileNames.LOG_STARTS,
                     LogDumpFileNames.CLEANER_OFFSETS -> offsets(out, path, content);
-            case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION -> fields(out, path, name, content);
+            case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION, LogDumpFileNames.COMPACTION_COPY -> fields(out, path, name, content);
             case LogDumpFileNames.DAMAGED_RANGES -> damagedRanges(out, path, content);
             case LogDumpFileNames.META -> properties(out, path, content);
             default -> mark(out, path, content);

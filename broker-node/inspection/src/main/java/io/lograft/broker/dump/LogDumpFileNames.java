@@ -21,6 +21,7 @@ final class LogDumpFileNames {
     static final String DAMAGED_RANGES = "damaged-ranges";
     static final String TRUNCATION_POINT = "truncation-point";
     static final String COMPACTION = "compaction-checkpoint";
+    static final String COMPACTION_COPY = "compaction-checkpoint-copy";
     static final String TOMBSTONE_HORIZON = "tombstone-horizon";
     static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     static final String HIGH_WATERMARKS = "replication-offset-checkpoint";

@@ -66,12 +66,14 @@ public final class Compaction {
      * @param isErasure true if it only erased records, so that the log is no more compacted than before
      * @param cleanedTo up to where the log is compacted now
      * @param nextHorizonMs when the first tombstone that was kept may go
+     * @param heldBelow the offset after the last expired tombstone that was kept for other replicas, or 0
      */
     public record Result(
             boolean isDone,
             boolean isErasure,
             long cleanedTo,
             long nextHorizonMs,
+            long heldBelow,
             long bytesRead,
             long bytesWritten,
             long recordsRead,
@@ -93,6 +95,7 @@ public final class Compaction {
             EpochHistory epochs,
             CompactionPolicy.Plan plan,
             CompactionTransactionState transactions,
+            long appliedBelow,
             long nowMs) {
 
         /** Returns the delete horizon for tombstones that are compacted for the first time. */
@@ -217,6 +220,7 @@ public final class Compaction {
         BatchCleaner cleaner = new BatchCleaner(new BatchCleaner.Inputs(
                 newest,
                 end,
+                input.appliedBelow(),
                 input.transactions(),
                 hasher,
                 keepsTombstones ? Long.MIN_VALUE : input.nowMs(),
@@ -239,6 +243,7 @@ public final class Compaction {
                 input.plan().isErasure(),
                 end,
                 cleaner.nextHorizonMs(),
+                cleaner.heldBelow(),
                 bytesRead,
                 bytesWritten,
                 cleaner.recordsRead(),

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.compact.TombstoneHold;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionSegmentInfo;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /** Tracks how far a log is compacted, and swaps compacted segments in. Owned by the partition loop. */
 final class CompactionProgressTracker {
     private final PartitionFiles files;
+    private final TombstoneHold hold = new TombstoneHold();
     private CompactionCheckpoint checkpoint;
     private long nextHorizonMs;
     private long truncationsBefore;
@@ -27,11 +29,18 @@ final class CompactionProgressTracker {
     /** Whether a repair has changed the log since the running compaction began. */
     private boolean isOutdated;
 
-    /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
+    /** Whether one of the checkpoint's two files was damaged, missing or outdated when the log was opened. */
+    private boolean lacksCopy;
+
+    /** The offset to which another replica needs this one to be compacted. */
+    private long requestedCleanedTo;
+
+    /** If both files of the checkpoint are lost, any tombstone below the log end is taken to be gone. */
     CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
         this.checkpoint =
-                files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+                files.compactionCheckpoint().read().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+        this.lacksCopy = files.compactionCheckpoint().differ();
         // Logs compacted by the first version have no stored horizon. The next run computes it.
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
@@ -48,7 +57,8 @@ final class CompactionProgressTracker {
                         Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
                         cleanup.compaction(),
                         nowMs)
-                .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
+                .orOnceTombstonesMayGo(hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE, nowMs)
+                .orToReach(requestedCleanedTo));
     }
 
     /**
@@ -100,13 +110,15 @@ final class CompactionProgressTracker {
         if (isOutdated) {
             return;
         }
-        storeProgress(truncations == truncationsBefore ? result.cleanedTo() : 0, result.nextHorizonMs());
+        storeProgress(
+                truncations == truncationsBefore ? result.cleanedTo() : checkpoint.cleanedTo(), result.nextHorizonMs());
+        hold.compacted(result.heldBelow());
     }
 
     private void storeProgress(long cleanedTo, long horizonMs) throws IOException {
         if (checkpoint.equals(CompactionCheckpoint.NOTHING)) {
             // The checkpoint comes first, because a horizon without one is taken for damage.
-            files.writeCompaction(checkpoint);
+            files.compactionCheckpoint().write(checkpoint);
         }
         if (horizonMs != nextHorizonMs || checkpoint.cleanedTo() == 0) {
             files.writeTombstoneHorizon(horizonMs);
@@ -129,17 +141,34 @@ final class CompactionProgressTracker {
         }
     }
 
-    boolean isInheritedComplete(long flushedOffset) {
+    private boolean isInheritedComplete(long flushedOffset) {
         return inheritedCleanedTo > 0 && inheritedCleanedTo <= flushedOffset;
     }
 
-    /** Stores the inherited progress once all of its batches are durable. */
-    void storeInherited(long flushedOffset) throws IOException {
+    boolean isStoreDue(long flushedOffset) {
+        return lacksCopy || isInheritedComplete(flushedOffset);
+    }
+
+    /** Replaces a lost file of the checkpoint, and stores the inherited progress once all of its batches are durable. */
+    void storeIfDue(long flushedOffset) throws IOException {
+        store(checkpoint);
         if (isInheritedComplete(flushedOffset)) {
             storeProgress(
                     Math.max(checkpoint.cleanedTo(), inheritedCleanedTo), Math.min(nextHorizonMs, inheritedHorizonMs));
             inheritedCleanedTo = 0;
         }
+    }
+
+    TombstoneHold hold() {
+        return hold;
+    }
+
+    void requestCleanedTo(long offset) {
+        requestedCleanedTo = Math.max(requestedCleanedTo, offset);
+    }
+
+    long requestedCleanedTo() {
+        return requestedCleanedTo;
     }
 
     long nextHorizonMs() {
@@ -180,13 +209,15 @@ final class CompactionProgressTracker {
     void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
         syncRenames();
         inheritedCleanedTo = Math.min(inheritedCleanedTo, endOffset);
+        requestedCleanedTo = 0;
         store(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
     }
 
     private void store(CompactionCheckpoint next) throws IOException {
-        if (!next.equals(checkpoint)) {
-            files.writeCompaction(next);
+        if (lacksCopy || !next.equals(checkpoint)) {
+            files.compactionCheckpoint().write(next);
             checkpoint = next;
+            lacksCopy = false;
         }
     }
 }

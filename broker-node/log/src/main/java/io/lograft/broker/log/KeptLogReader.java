@@ -124,7 +124,7 @@ public final class KeptLogReader {
     /** Returns empty if the compaction is unknown. An archive has no checkpoint even if its log was compacted. */
     private static Optional<CompactionCheckpoint> readCompaction(PartitionFiles files) throws IOException {
         try {
-            return files.readCompaction().filter(found -> !found.equals(CompactionCheckpoint.NOTHING));
+            return files.compactionCheckpoint().read().filter(found -> !found.equals(CompactionCheckpoint.NOTHING));
         } catch (IOException failed) {
             if (DiskFault.unreadableFile(failed).isEmpty()) {
                 throw failed;

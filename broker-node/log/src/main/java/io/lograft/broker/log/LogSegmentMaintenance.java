@@ -77,7 +77,7 @@ final class LogSegmentMaintenance {
             dropBelowStart();
             contents.publish();
         }
-        compactions.storeInherited(flushTracker.flushedOffset());
+        compactions.storeIfDue(flushTracker.flushedOffset());
         if (isReleaseDue(nowMs)) {
             releasedAtMs = nowMs;
             contents.releaseClosedSegments();
@@ -98,7 +98,11 @@ final class LogSegmentMaintenance {
         // An earlier version may have left a large segment in a coordinator's log that gets no more appends.
         boolean isOversized =
                 contents.config().isOfCoordinator() && contents.active().sizeBytes() > contents.rollBytes();
+        long requested = compactions.requestedCleanedTo();
+        boolean isRequested = contents.active().baseOffset() < requested
+                && requested <= contents.active().nextOffset();
         return isSpent
+                || isRequested
                 || isOversized
                 || (toErase == contents.active() && !toErase.isEmpty())
                 || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
@@ -109,7 +113,7 @@ final class LogSegmentMaintenance {
                 || isRollDue(nowMs)
                 || isReleaseDue(nowMs)
                 || contents.appendTimes().isSaveDue(nowMs)
-                || compactions.isInheritedComplete(flushTracker.flushedOffset());
+                || compactions.isStoreDue(flushTracker.flushedOffset());
     }
 
     boolean blocksToStartAt(long offset) {
@@ -211,7 +215,7 @@ final class LogSegmentMaintenance {
                 compactions.checkpoint().tombstonesGoneBelow(),
                 markersNeededFrom.getAsLong());
         return new Compaction(
-                new Compaction.Input(files, contents.config(), sources, contents.epochs(), plan, transactions, nowMs),
+                new Compaction.Input(files, contents.config(), sources, contents.epochs(), plan, transactions, compactions.hold().appliedBelow(), nowMs),
                 context);
     }
 

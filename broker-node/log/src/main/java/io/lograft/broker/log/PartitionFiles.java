@@ -1,6 +1,5 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
@@ -59,8 +58,7 @@ record PartitionFiles(FileStore store, String directory) {
     /** Suffix of the file that says at which offset the log is starting over. */
     private static final String START_OVER_SUFFIX = ".start-over";
 
-    private static final String COMPACTION = "compaction-checkpoint";
-    private static final String TOMBSTONE_HORIZON = "tombstone-horizon";
+    static final String TOMBSTONE_HORIZON = "tombstone-horizon";
     private static final String TEMPORARY_SUFFIX = ".tmp";
     private static final List<String> LEFTOVERS =
             List.of(DISCARDED_SUFFIX, TEMPORARY_SUFFIX, CLEANED_SUFFIX, FIRST_SUFFIX, REPLACED_SUFFIX);
@@ -340,18 +338,8 @@ record PartitionFiles(FileStore store, String directory) {
         store.delete(directory + "/" + mark.fileName());
     }
 
-    /** The compaction checkpoint; empty if the file is damaged, or is missing although the log was compacted. */
-    Optional<CompactionCheckpoint> readCompaction() throws IOException {
-        String path = directory + "/" + COMPACTION;
-        if (store.exists(path)) {
-            return CompactionCheckpoint.decode(AtomicFileIo.readOrEmpty(store, path));
-        }
-        boolean wasCompacted = store.exists(directory + "/" + TOMBSTONE_HORIZON);
-        return wasCompacted ? Optional.empty() : Optional.of(CompactionCheckpoint.NOTHING);
-    }
-
-    void writeCompaction(CompactionCheckpoint checkpoint) throws IOException {
-        AtomicFileIo.replace(store, directory + "/" + COMPACTION, checkpoint.encode());
+    CompactionCheckpointFiles compactionCheckpoint() {
+        return new CompactionCheckpointFiles(store, directory);
     }
 
     /** Returns the earliest delete horizon of the compacted tombstones, or 0 if it is unknown. */

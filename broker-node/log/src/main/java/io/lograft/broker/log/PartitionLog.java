@@ -55,6 +55,7 @@ public final class PartitionLog {
     private final LogTruncation truncation;
     private final LogSegmentMaintenance maintenance;
     private final LogDamage damage;
+    private final PeerCompaction peerCompaction;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
@@ -68,6 +69,7 @@ public final class PartitionLog {
         this.truncation = new LogTruncation(name, contents, compactions);
         this.maintenance = new LogSegmentMaintenance(contents, compactions);
         this.damage = new LogDamage(name, topicId, contents, compactions, maintenance);
+        this.peerCompaction = new PeerCompaction(contents, compactions);
     }
 
     /** Returns the topic name and partition number. Any thread. */
@@ -529,6 +531,11 @@ public final class PartitionLog {
     /** Returns the offset below which compaction may have removed transaction markers since the log was opened. */
     public long markersGoneBelow() {
         return maintenance.markersGoneBelow();
+    }
+
+    /** Returns the part that keeps tombstones until the other replicas have applied them. */
+    public PeerCompaction peerCompaction() {
+        return peerCompaction;
     }
 
     /** How far compactions have come, and which tombstones may be gone. */

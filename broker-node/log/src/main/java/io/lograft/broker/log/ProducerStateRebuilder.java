@@ -81,7 +81,7 @@ final class ProducerStateRebuilder {
     }
 
     private static boolean mayLackMarkersFrom(PartitionFiles files, long offset) throws IOException {
-        return files.readCompaction()
+        return files.compactionCheckpoint().read()
                 .map(checkpoint -> offset < checkpoint.tombstonesGoneBelow())
                 .orElse(true);
     }

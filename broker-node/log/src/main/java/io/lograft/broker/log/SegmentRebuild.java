@@ -75,12 +75,21 @@ public final class SegmentRebuild {
 
     /** Writes the usable batches of a copy for the damage at this offset, after everything of the segment before them. */
     public RepairBatchPolicy.Choice fill(long offset, RepairBatches copy) throws IOException {
+        // The checkpoint accounts for the batches that earlier sources have contributed.
+        return fill(offset, copy, isCompacted ? Optional.of(compaction) : Optional.empty());
+    }
+
+    /** Fills like {@link #fill}, but also from a copy that is compacted so differently that deleted keys may return. */
+    public RepairBatchPolicy.Choice fillForced(long offset, RepairBatches copy) throws IOException {
+        return fill(offset, copy, Optional.empty());
+    }
+
+    private RepairBatchPolicy.Choice fill(long offset, RepairBatches copy, Optional<CompactionCheckpoint> checked)
+            throws IOException {
         DamagedRange range = old.damageAt(offset)
                 .orElseThrow(() -> new IOException("the damage at offset " + offset + " has changed during its repair"))
                 .range();
-        // The checkpoint accounts for the batches that earlier sources have contributed.
-        RepairBatchPolicy.Choice choice = new RepairBatchPolicy(
-                        view.epochs(), isCompacted ? Optional.of(compaction) : Optional.empty())
+        RepairBatchPolicy.Choice choice = new RepairBatchPolicy(view.epochs(), checked)
                 .choose(range, offset, copy);
         if (choice instanceof RepairBatchPolicy.Usable usable) {
             for (ByteBuffer batch : usable.batches()) {

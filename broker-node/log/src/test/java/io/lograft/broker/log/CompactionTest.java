@@ -1,5 +1,13 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.OptionalLong;
+import java.util.Map;
+import io.lograft.model.BrokerId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,7 +127,7 @@ final class CompactionTest {
         }
         assertThat(files.offsets(PartitionFiles.LOG_SUFFIX)).containsExactly(0L, 40L);
         assertThat(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)).containsExactly(40L);
-        assertThat(store.list(files.directory())).hasSizeLessThan(12);
+        assertThat(store.list(files.directory())).hasSizeLessThan(13);
     }
 
     @Test
@@ -235,10 +243,60 @@ final class CompactionTest {
     }
 
     @Test
-    void whereTheCheckpointIsDamagedAllTombstonesMayBeGone() throws IOException {
+    void anExpiredTombstoneStaysUntilTheOtherReplicaHasAppliedIt() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        PeerCompaction peers = harness.log.peerCompaction();
+        peers.enable();
+        append(harness, Compactions.batch("a", "1", "a", null, "b", "1"));
+        roll(harness);
+        compact(harness);
+        nowMs += TOMBSTONE_MS;
+        assertThat(isDue(harness)).as("before the peer has answered").isFalse();
+
+        peers.answered(Map.of(new BrokerId(2), OptionalLong.of(1)), nowMs);
+        assertThat(compact(harness)).isEqualTo(1);
+        assertThat(offsets(harness)).containsExactly(1L, 2L);
+        assertThat(peers.nextRequest(nowMs)).hasValue(2);
+
+        peers.answered(Map.of(new BrokerId(2), OptionalLong.of(2)), nowMs);
+        assertThat(compact(harness)).isEqualTo(1);
+        assertThat(offsets(harness)).containsExactly(2L);
+    }
+
+    @Test
+    void aReplicaClosesItsSegmentAndCompactsWhenAnotherWaitsForIt() throws IOException {
+        LogHarness harness = harness(CONFIG.withCleanup(new CleanupConfig(
+                false, true, RetentionConfig.DEFAULTS, new CompactionConfig(1, 0, Long.MAX_VALUE, TOMBSTONE_MS))));
+        append(harness, Compactions.batch("a", "1", "a", null, "b", "1"));
+
+        assertThat(harness.log.peerCompaction().requested(2)).isZero();
+        assertThat(harness.log.tick(nowMs)).as("the segment is closed").isTrue();
+        harness.flush();
+        assertThat(isDue(harness)).isTrue();
+        compact(harness);
+
+        assertThat(harness.log.peerCompaction().requested(2)).isEqualTo(3);
+        assertThat(isDue(harness)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compaction-checkpoint", "compaction-checkpoint-copy"})
+    void eitherFileOfTheCheckpointReplacesTheOther(String lost) throws IOException {
         LogHarness harness = closedAfterACompaction();
-        String path = LogHarness.NAME + "/compaction-checkpoint";
-        try (var file = store.open(path, FileStore.OpenMode.WRITE)) {
+        store.delete(LogHarness.NAME + "/" + lost);
+
+        harness.open(nowMs);
+        harness.log.tick(nowMs);
+
+        assertThat(harness.log.compactionCheckpoint()).isEqualTo(new CompactionCheckpoint(1, 0));
+        assertThat(store.exists(LogHarness.NAME + "/" + lost)).isTrue();
+    }
+
+    @Test
+    void withoutEitherFileOfTheCheckpointAllTombstonesMayBeGone() throws IOException {
+        LogHarness harness = closedAfterACompaction();
+        store.delete(LogHarness.NAME + "/compaction-checkpoint");
+        try (var file = store.open(LogHarness.NAME + "/compaction-checkpoint-copy", FileStore.OpenMode.WRITE)) {
             file.write(20, ByteBuffer.wrap(new byte[] {'7'}));
         }
         harness.open(nowMs);
@@ -247,9 +305,10 @@ final class CompactionTest {
     }
 
     @Test
-    void aDeletedCheckpointCountsAsDamaged() throws IOException {
+    void aHorizonWithoutACheckpointCountsAsDamage() throws IOException {
         LogHarness harness = closedAfterACompaction();
         store.delete(LogHarness.NAME + "/compaction-checkpoint");
+        store.delete(LogHarness.NAME + "/compaction-checkpoint-copy");
 
         harness.open(nowMs);
 

@@ -167,6 +167,9 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         /** Takes the regular report of a replica that has known damage. */
         default void stillDamaged(DirectoryId directory, PartitionId id) {}
 
+        /** Asks a partition's other replicas to compact up to this offset, and tells the local one how far they are. */
+        default void requestCompaction(PartitionId id, long offset) {}
+
         /** Has the logs that are set aside deleted once no replica needs them. Called on the metadata loop. */
         default void reviewSetAsideLogs() {}
     }
@@ -199,6 +202,11 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             @Override
             public void stillDamaged(PartitionId id) {
                 repairs.stillDamaged(directory, id);
+            }
+
+            @Override
+            public void tombstonesWait(PartitionId id, long offset) {
+                repairs.requestCompaction(id, offset);
             }
 
             @Override

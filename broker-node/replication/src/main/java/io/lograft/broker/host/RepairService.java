@@ -121,6 +121,15 @@ public final class RepairService implements HostedReplicas.Repairs {
         repairers.get(directory).stillDamaged(id);
     }
 
+    @Override
+    public void requestCompaction(PartitionId id, long offset) {
+        withReplica(id, (directory, replica) -> sources.compactPeers(replica, offset)
+                .thenCompose(peers -> replica.storage().withLog((log, highWatermark) -> {
+                    log.peerCompaction().answered(peers, replica.loop().clock().wallMs());
+                    return peers;
+                })));
+    }
+
     /** Returns the damage that is not repaired yet. A failed directory is reported as a whole, so its replicas are left out. */
     public List<Damage> damaged() {
         return hosts.usable().stream()
@@ -146,13 +155,20 @@ public final class RepairService implements HostedReplicas.Repairs {
         if (request.hasKeptCopy()) {
             return keptCopies.read(id, request.getKeptCopy(), request.getOffset());
         }
-        return withReplica(
-                        id,
-                        (directory, replica) -> request.getListsDamage()
-                                ? VerifyReplicaHandler.listDamage(replica, controller.image())
-                                : verifiers.get(directory).verify(replica, request))
+        return withReplica(id, (directory, replica) -> serve(directory, replica, request))
                 .orElseThrow(
                         () -> GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, "no replica of " + id + " runs here"));
+    }
+
+    private CompletableFuture<VerifyReplicaResponse> serve(
+            DirectoryId directory, ReplicaRuntime replica, VerifyReplicaRequest request) {
+        if (request.getListsDamage()) {
+            return VerifyReplicaHandler.listDamage(replica, controller.image());
+        }
+        if (request.hasCompactBelow()) {
+            return VerifyReplicaHandler.compact(replica, request.getCompactBelow());
+        }
+        return verifiers.get(directory).verify(replica, request);
     }
 
     /**

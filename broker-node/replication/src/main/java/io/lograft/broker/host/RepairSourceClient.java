@@ -1,5 +1,14 @@
 package io.lograft.broker.host;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.stream.Collectors;
+import java.util.OptionalLong;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.broker.host.repair.RepairSource;
 import io.lograft.broker.host.repair.RepairSources;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
@@ -25,6 +34,7 @@ import java.util.function.Function;
 
 /** Lists the other copies of a partition, and reads batches from them for a repair. Thread-safe. */
 final class RepairSourceClient {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairSourceClient.class);
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
     /** The offset of a request for a list. Version 0.5.0 then answers with no list, or that it has no replica. */
@@ -72,6 +82,39 @@ final class RepairSourceClient {
                         .toList());
     }
 
+    /** Asks the other replicas to compact up to an offset. Returns how far each is, or empty for one that does not answer. */
+    CompletableFuture<Map<BrokerId, OptionalLong>> compactPeers(ReplicaRuntime replica, long offset) {
+        ClusterImage image = broker.controller().image();
+        Map<BrokerId, CompletableFuture<OptionalLong>> answers = new LinkedHashMap<>();
+        for (BrokerId peer : image.hostedPartition(replica.id())
+                .map(PartitionImage::replicaIds)
+                .orElse(List.of())) {
+            if (!peer.equals(replica.broker())) {
+                boolean isLive = image.broker(peer).filter(BrokerImage::isLive).isPresent();
+                answers.put(
+                        peer,
+                        isLive
+                                ? compact(peer, replica, offset)
+                                : CompletableFuture.completedFuture(OptionalLong.empty()));
+            }
+        }
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenApply(all -> answers.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, answer -> answer.getValue().join())));
+    }
+
+    private CompletableFuture<OptionalLong> compact(BrokerId peer, ReplicaRuntime replica, long offset) {
+        return call(peer, request(replica.id(), NO_OFFSET).setCompactBelow(offset))
+                // Version 0.5.0 does not tell its compaction, so nothing waits for it.
+                .thenApply(
+                        response -> OptionalLong.of(response.hasCleanedTo() ? response.getCleanedTo() : Long.MAX_VALUE))
+                .exceptionally(failure -> {
+                    LOG.debug("{}: broker {} does not tell its compaction: {}", replica.name(), peer, failure.toString());
+                    return OptionalLong.empty();
+                });
+    }
+
     /** Reads what a source has at this offset. The future fails if the source cannot tell. */
     CompletableFuture<RepairBatches> read(ReplicaRuntime replica, RepairSource source, long offset) {
         return switch (source) {
@@ -88,6 +131,11 @@ final class RepairSourceClient {
                         .thenApply(response -> batchesOf(response, offset));
             case RepairSource.KeptCopies unlisted ->
                 throw new IllegalStateException(unlisted + " is read before it is listed");
+            case RepairSource.Forced(DamagedRange range, RepairSource copy) ->
+                range.contains(offset)
+                        ? read(replica, copy, offset)
+                        : CompletableFuture.completedFuture(RepairBatches.noneBefore(
+                                offset < range.startOffset() ? range.startOffset() : Long.MAX_VALUE));
             case RepairSource.Bucket() -> readBucket(replica.id(), offset);
             case RepairSource.GivenUp(DamagedRange range, RepairBatches batches) ->
                 CompletableFuture.completedFuture(

@@ -226,7 +226,7 @@ final class ReplicaRepairer {
             return;
         }
         withRebuild(offset, () -> {
-            RepairBatchPolicy.Choice choice = rebuild.fill(offset, copy);
+            RepairBatchPolicy.Choice choice = source instanceof RepairSource.Forced ? rebuild.fillForced(offset, copy) : rebuild.fill(offset, copy);
             core.answered(source, choice, rebuild.endOffset());
             if (choice instanceof RepairBatchPolicy.Usable) {
                 usedSources.add(source);
@@ -344,25 +344,38 @@ final class ReplicaRepairer {
 
     private void decideGiveUp(Optional<GiveUpPlanner.Plan> plan, List<RepairSource> doubtful) {
         GiveUpRequest request = giveUp.request();
-        Optional<Failure> refusal = replica.view().isLeader()
-                ? request.refusal(damage.ranges(), plan, doubtful)
-                : Optional.of(new Failure(
-                        ErrorCode.NOT_LEADER, "broker " + replica.broker() + " does not lead " + replica.name()));
-        if (refusal.isPresent()) {
-            endGiveUp(refusal);
+        DamagedRange range = request.range();
+        List<RepairSource> copies = plan.isEmpty() ? List.of() : core.compactedDifferently(range);
+        if (!replica.view().isLeader()) {
+            endGiveUp(Optional.of(new Failure(
+                    ErrorCode.NOT_LEADER, "broker " + replica.broker() + " does not lead " + replica.name())));
+        } else if (copies.isEmpty()) {
+            request.refusal(damage.ranges(), plan, doubtful)
+                    .ifPresentOrElse(
+                            refusal -> endGiveUp(Optional.of(refusal)),
+                            () -> beginGiveUp(
+                                    new GiveUpRequest.Result(doubtful, plan.get().undecided(), copies),
+                                    List.of(new RepairSource.GivenUp(range, plan.get().batches()))));
         } else {
-            giveUp = new PendingGiveUp(
-                    request,
-                    giveUp.response(),
-                    new GiveUpRequest.Result(doubtful, plan.orElseThrow().undecided()));
-            if (request.mode() == GiveUpRequest.Mode.DRY_RUN) {
-                endGiveUp(Optional.empty());
-            } else {
-                LOG.warn("{}: an operator gives up {}", replica.name(), request.range());
-                core.giveUp(new RepairSource.GivenUp(request.range(), plan.get().batches()));
-            }
+            beginGiveUp(
+                    new GiveUpRequest.Result(List.of(), List.of(), copies),
+                    copies.stream()
+                            .<RepairSource>map(copy -> new RepairSource.Forced(range, copy))
+                            .toList());
         }
         stepEnded.run();
+    }
+
+    private void beginGiveUp(GiveUpRequest.Result consequences, List<RepairSource> replacements) {
+        GiveUpRequest request = giveUp.request();
+        giveUp = new PendingGiveUp(request, giveUp.response(), consequences);
+        Optional<Failure> refusal = request.refusalOf(consequences);
+        if (refusal.isPresent() || request.mode() == GiveUpRequest.Mode.DRY_RUN) {
+            endGiveUp(refusal);
+        } else {
+            LOG.warn("{}: an operator replaces {} from {}", replica.name(), request.range(), replacements);
+            core.giveUp(replacements);
+        }
     }
 
     private void completeGiveUp() {
@@ -371,7 +384,7 @@ final class ReplicaRepairer {
                 .findFirst()
                 .map(left -> new Failure(
                         ErrorCode.STORAGE_ERROR,
-                        left + " could not be replaced; the log of broker " + replica.broker() + " has the cause")));
+                        left + " are still damaged; repeat the command for them, or look for the cause in the log of broker " + replica.broker())));
         stepEnded.run();
     }
 

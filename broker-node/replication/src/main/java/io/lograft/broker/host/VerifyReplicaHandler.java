@@ -1,5 +1,6 @@
 package io.lograft.broker.host;
 
+import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
@@ -55,14 +56,23 @@ final class VerifyReplicaHandler {
     }
 
     private static CompletableFuture<CompactionCheckpoint> compactionOf(ReplicaRuntime replica) {
-        return replica.storage()
-                .withLog((log, highWatermark) -> log.compactionCheckpoint())
-                .thenApply(checkpoint -> {
-                    if (checkpoint == null) {
-                        throw GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, replica.name() + " has stopped here");
-                    }
-                    return checkpoint;
-                });
+        return withLog(replica, (log, highWatermark) -> log.compactionCheckpoint());
+    }
+
+    /** Has the replica compacted up to this offset, and answers at once with how far it is now. */
+    static CompletableFuture<VerifyReplicaResponse> compact(ReplicaRuntime replica, long offset) {
+        return withLog(replica, (log, highWatermark) -> VerifyReplicaResponse.newBuilder()
+                .setCleanedTo(log.peerCompaction().requested(offset))
+                .build());
+    }
+
+    private static <T> CompletableFuture<T> withLog(ReplicaRuntime replica, ReplicaFileMaintenance.LogWork<T> work) {
+        return replica.storage().withLog(work).thenApply(result -> {
+            if (result == null) {
+                throw GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, replica.name() + " has stopped here");
+            }
+            return result;
+        });
     }
 
     private VerifyReplicaResponse.Builder read(ReplicaRuntime replica, VerifyReplicaRequest request) {

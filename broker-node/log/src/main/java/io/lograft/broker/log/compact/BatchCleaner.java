@@ -40,6 +40,7 @@ public final class BatchCleaner {
      *
      * @param newest newest offsets of all keys below {@code end}, but for the part that was compacted before
      * @param end records from here on stay
+     * @param appliedBelow tombstones and markers from here on stay, because another replica may not have applied them
      * @param transactions has seen the batches that {@code newest} covers
      * @param nowMs time that is compared with delete horizons
      * @param deleteHorizonMs the horizon for tombstones that have none yet
@@ -47,6 +48,7 @@ public final class BatchCleaner {
     public record Inputs(
             OffsetMap newest,
             long end,
+            long appliedBelow,
             CompactionTransactionState transactions,
             CompactionKeyHasher hasher,
             long nowMs,
@@ -64,6 +66,7 @@ public final class BatchCleaner {
     private long changes;
     private long tombstonesGoneBelow;
     private long markersGoneBelow;
+    private long heldBelow;
     private long nextHorizonMs = Long.MAX_VALUE;
     private long gapBase = -1;
     private long gapLast;
@@ -128,6 +131,9 @@ public final class BatchCleaner {
             // Followers that lack nothing would start over, or a long refill would never end. The marker goes when the
             // log has grown.
             keep(header, bytes, sink);
+        } else if (isHeld(inputs.transactions().goneBelowWithout(header))) {
+            nextHorizonMs = Math.min(nextHorizonMs, header.baseTimestampMs());
+            keep(header, bytes, sink);
         } else {
             markersGoneBelow = Math.max(markersGoneBelow, inputs.transactions().goneBelowWithout(header));
             drop(header, sink);
@@ -144,7 +150,7 @@ public final class BatchCleaner {
             DecodedRecord record = records.record();
             if (isNewest(record)) {
                 boolean isDeletion = !record.hasValue() && record.offset() < inputs.end();
-                if (isDeletion && isPastHorizon(header) && !hasPassedOversized) {
+                if (isDeletion && isPastHorizon(header) && !hasPassedOversized && !isHeld(record.offset() + 1)) {
                     goneBelow = record.offset() + 1;
                 } else {
                     hasTombstones |= isDeletion;
@@ -182,6 +188,15 @@ public final class BatchCleaner {
         }
         inputs.hasher().hash(record.array(), record.keyPosition(), record.keySizeBytes());
         return record.offset() >= inputs.newest().get(inputs.hasher());
+    }
+
+    /** Returns true if the expired tombstone or marker before this offset must wait for another replica, and records that. */
+    private boolean isHeld(long goneBelow) {
+        boolean isHeld = goneBelow > inputs.appliedBelow();
+        if (isHeld) {
+            heldBelow = Math.max(heldBelow, goneBelow);
+        }
+        return isHeld;
     }
 
     private boolean isPastHorizon(BatchHeader header) {
@@ -255,6 +270,11 @@ public final class BatchCleaner {
     /** When the first of the tombstones that were kept may go, {@link Long#MAX_VALUE} where there are none. */
     public long nextHorizonMs() {
         return nextHorizonMs;
+    }
+
+    /** Returns the offset to which the other replicas must be compacted so that all expired tombstones may go, or 0. */
+    public long heldBelow() {
+        return heldBelow;
     }
 
     /** The offset that follows the last tombstone or marker that was removed for good, 0 if none was. */

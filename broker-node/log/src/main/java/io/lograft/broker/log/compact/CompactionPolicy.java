@@ -50,6 +50,12 @@ public final class CompactionPolicy {
             boolean mayGo = horizonMs <= nowMs && cleanBytes > 0;
             return new Plan(dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || mayGo);
         }
+
+        /** Returns a plan that is also due if it reaches an offset to which the log is not compacted yet. */
+        public Plan orToReach(long offset) {
+            return new Plan(
+                    dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || (dirtyFrom < offset && offset <= end));
+        }
     }
 
     /**

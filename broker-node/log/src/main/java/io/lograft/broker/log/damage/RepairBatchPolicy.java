@@ -66,7 +66,7 @@ public record RepairBatchPolicy(EpochHistory epochs, Optional<CompactionCheckpoi
             }
             if (!canBeCombined(fitted, copy)) {
                 return usable.isEmpty()
-                        ? new CompactedDifferently(headers.getLast().nextOffset())
+                        ? new CompactedDifferently(Math.min(headers.getLast().nextOffset(), range.endOffset()))
                         : new Usable(usable, next);
             }
             usable.add(batch);

@@ -114,7 +114,10 @@ public final class GiveUpRangeHandler {
             GiveUpRangeResponse.Builder response = GiveUpRangeResponse.newBuilder();
             result.doubtful().forEach(source -> response.addDoubtfulSources(source.toString()));
             response.addAllAbortedTransactionOffsets(result.abortedOffsets());
-            topic.internalTopic().map(GiveUpRangeHandler::lostState).ifPresent(response::setLostState);
+            result.usedCopies().forEach(source -> response.addUsedCopies(source.toString()));
+            if (result.usedCopies().isEmpty()) {
+                topic.internalTopic().map(GiveUpRangeHandler::lostState).ifPresent(response::setLostState);
+            }
             return response.build();
         });
     }
@@ -144,7 +147,7 @@ public final class GiveUpRangeHandler {
                         state.image().index(),
                         System.currentTimeMillis(),
                         "partition",
-                        "an operator gave up the damaged offsets " + request.getOffset() + " to "
+                        "an operator " + (response.getUsedCopiesCount() == 0 ? "gave up" : "forced the repair of") + " the damaged offsets " + request.getOffset() + " to "
                                 + (request.getEndOffset() - 1) + " of " + partitionOf(request),
                         Optional.empty()));
             }

@@ -17,7 +17,10 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
         DRY_RUN,
         /** The range is given up if no copy has it, and no other record is affected. */
         SAFE,
-        /** The range is given up even if a source other than a replica may still have it, or a transaction must be aborted. */
+        /**
+         * The range is given up even if a source other than a replica may still have it, or a transaction must be aborted.
+         * If a copy has it that may bring back deleted keys, the range is filled from that copy instead.
+         */
         FORCED
     }
 
@@ -26,8 +29,10 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
      *
      * @param doubtful the sources that may still have the records
      * @param aborted the transactions that began before the range, and count as aborted because their outcome is unknown
+     * @param usedCopies if there are any, no record is given up. The range is filled from them, and deleted keys may return
      */
-    public record Result(List<RepairSource> doubtful, List<PartitionProducerStatus> aborted) {
+    public record Result(
+            List<RepairSource> doubtful, List<PartitionProducerStatus> aborted, List<RepairSource> usedCopies) {
         /** Returns the first offset of each aborted transaction. */
         public List<Long> abortedOffsets() {
             return aborted.stream().map(PartitionProducerStatus::openOffset).toList();
@@ -77,11 +82,17 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
                     "the replica on " + listed(replicas) + " may still have " + range
                             + "; start that broker, or reassign the partition to other brokers"));
         }
-        return refusalOf(new Result(doubtful, plan.get().undecided()));
+        return refusalOf(new Result(doubtful, plan.get().undecided(), List.of()));
     }
 
     /** Returns why the request's mode does not accept these consequences, if it does not. */
     public Optional<Failure> refusalOf(Result consequences) {
+        if (mode == Mode.SAFE && !consequences.usedCopies().isEmpty()) {
+            return Optional.of(new Failure(
+                    ErrorCode.UNSAFE_CHANGE,
+                    range + " can be filled from " + listed(consequences.usedCopies())
+                            + ", but deleted keys may return, because the copies are compacted differently"));
+        }
         if (mode == Mode.SAFE && !consequences.doubtful().isEmpty()) {
             return Optional.of(
                     new Failure(ErrorCode.UNSAFE_CHANGE, listed(consequences.doubtful()) + " may still have " + range));

@@ -1,5 +1,6 @@
 package io.lograft.broker.host.repair;
 
+import java.util.Map;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatchPolicy;
@@ -17,8 +18,11 @@ final class RangeSearch {
 
     /** For each source, the offset below which it has nothing more. */
     private final SequencedMap<RepairSource, Long> usefulFrom = new LinkedHashMap<>();
-    /** The sources that may have an unfilled range: they have not answered, or their copy could not be used. */
+    /** The sources that may have an unfilled range: they have not answered. */
     private final Set<RepairSource> doubtful;
+
+    /** The offsets at which each source has batches that its compaction does not allow to take. */
+    private final Map<RepairSource, List<DamagedRange>> compactedDifferently = new LinkedHashMap<>();
 
     private final List<DamagedRange> unfilled = new ArrayList<>();
 
@@ -27,7 +31,7 @@ final class RangeSearch {
     /** The end of the segment that has got batches and is not replaced yet. */
     private long rebuildEnd = NO_REBUILD;
 
-    private boolean hasUnusableCopy;
+    private boolean hasFailedRebuild;
     private boolean hasReplaced;
 
     RangeSearch(List<RepairSource> reachable, List<RepairSource> down) {
@@ -71,8 +75,9 @@ final class RangeSearch {
                 usefulFrom.put(source, Math.max(missing.nextOffset(), offset + 1));
             case RepairBatchPolicy.CompactedDifferently other -> {
                 usefulFrom.put(source, Math.max(other.nextOffset(), offset + 1));
-                doubtful.add(source);
-                hasUnusableCopy = true;
+                compactedDifferently
+                        .computeIfAbsent(source, absent -> new ArrayList<>())
+                        .add(new DamagedRange(offset, usefulFrom.get(source)));
             }
         }
     }
@@ -96,7 +101,7 @@ final class RangeSearch {
     void rebuildFailed(long segmentEnd) {
         rebuildEnd = NO_REBUILD;
         offset = Math.max(offset, segmentEnd);
-        hasUnusableCopy = true;
+        hasFailedRebuild = true;
     }
 
     boolean isRebuilding() {
@@ -109,11 +114,23 @@ final class RangeSearch {
 
     /** Returns true if a source had batches that could not be put into this log. */
     boolean hasUnusableCopy() {
-        return hasUnusableCopy;
+        return hasFailedRebuild || !compactedDifferently.isEmpty();
     }
 
     List<RepairSource> doubtful() {
         return List.copyOf(doubtful);
+    }
+
+    /** Returns true if a segment could not be rebuilt, so that any source may have its ranges. */
+    boolean hasFailedRebuild() {
+        return hasFailedRebuild;
+    }
+
+    /** Returns the sources that have batches of this range, but are compacted too differently. */
+    List<RepairSource> compactedDifferently(DamagedRange range) {
+        return compactedDifferently.keySet().stream()
+                .filter(source -> compactedDifferently.get(source).stream().anyMatch(range::overlaps))
+                .toList();
     }
 
     List<DamagedRange> unfilled() {

@@ -38,6 +38,14 @@ public sealed interface RepairSource {
         }
     }
 
+    /** A copy that an operator accepts for one range, although it is compacted so differently that deleted keys may return. */
+    record Forced(DamagedRange range, RepairSource copy) implements RepairSource {
+        @Override
+        public String toString() {
+            return copy.toString();
+        }
+    }
+
     /** The batches without records that replace a range which an operator gives up. */
     record GivenUp(DamagedRange range, RepairBatches batches) implements RepairSource {
         @Override

@@ -165,7 +165,7 @@ public final class ReplicaRepairCore {
         if (searchesForGiveUp) {
             isGiveUpRequested = false;
             due.add(new RepairStep.DecideGiveUp(
-                    search.hasUnusableCopy() && search.doubtful().isEmpty()
+                    search.hasFailedRebuild() && search.doubtful().isEmpty()
                             ? now.sources().reachable()
                             : search.doubtful()));
         } else if (isGraceOver && search.hasUnusableCopy()) {
@@ -283,11 +283,16 @@ public final class ReplicaRepairCore {
         backOff(nowMs);
     }
 
-    /** Reports that a range is to be given up. */
-    public void giveUp(RepairSource.GivenUp replacement) {
+    /** Returns the sources in which the last search found batches of this range that their compaction did not allow to take. */
+    public List<RepairSource> compactedDifferently(DamagedRange range) {
+        return search.compactedDifferently(range);
+    }
+
+    /** Reports that an operator has a range replaced from these sources. */
+    public void giveUp(List<RepairSource> replacements) {
         Check.transition(phase == Phase.WAITING, phase, Phase.GIVING_UP, "the repair of a replica");
         phase = Phase.GIVING_UP;
-        search = new RangeSearch(List.of(replacement), List.of());
+        search = new RangeSearch(replacements, List.of());
     }
 
     /** Reports that the peer's replica is intact below {@code nextOffset}. Only the first log end counts, as the log may grow fast. */

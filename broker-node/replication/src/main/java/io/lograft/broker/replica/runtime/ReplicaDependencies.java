@@ -78,6 +78,9 @@ public record ReplicaDependencies(
         /** Reports that a running replica has known damage. It repeats this every second. */
         default void stillDamaged(PartitionId partition) {}
 
+        /** Reports that a replica keeps expired tombstones until the others are compacted up to this offset. */
+        default void tombstonesWait(PartitionId partition, long offset) {}
+
         /** Reports that a running replica has set its old segments aside. They must be deleted once no replica needs them. */
         default void logSetAside() {}
 

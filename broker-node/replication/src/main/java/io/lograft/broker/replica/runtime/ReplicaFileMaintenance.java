@@ -70,6 +70,9 @@ public final class ReplicaFileMaintenance {
         if (isStopped) {
             return;
         }
+        log.peerCompaction()
+                .nextRequest(wallMs)
+                .ifPresent(offset -> context.dependencies().failures().tombstonesWait(context.id(), offset));
         if (log.blocksToTick(wallMs)) {
             context.onDisk(() -> log.tick(wallMs), this::ticked, this::tickFailed);
         } else {

@@ -89,6 +89,7 @@ public final class ReplicaRuntime {
         log = core.log();
         replica = core.replica();
         log.keepMarkersFrom(replica::leastSentOffset);
+        log.peerCompaction().enable();
         produceCheck = new ProducedBatchValidator(spec.produce());
         internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
         ReplicaTaskExecutor loop = new ReplicaTaskExecutor(

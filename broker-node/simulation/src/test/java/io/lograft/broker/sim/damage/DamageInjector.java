@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.damage;
 
+import java.util.Arrays;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.BitSet;
 import java.util.List;
@@ -96,12 +97,10 @@ final class DamageInjector {
         if (path.endsWith("/partition.metadata") || path.endsWith("/leader-epoch-checkpoint")) {
             return doubtful.contains(disk);
         }
-        if (damage.kind() == FileDamage.Kind.DELETION && path.endsWith("/compaction-checkpoint")) {
-            // Without both files, a log looks as if it had never been compacted.
-            return disk.files().exists(path.replace("compaction-checkpoint", "tombstone-horizon"));
-        }
-        if (damage.kind() == FileDamage.Kind.DELETION && path.endsWith("/tombstone-horizon")) {
-            return disk.files().exists(path.replace("tombstone-horizon", "compaction-checkpoint"));
+        if (path.contains("/compaction-checkpoint")) {
+            // One of the two files must stay intact and current.
+            String first = path.replace("-copy", "");
+            return Arrays.equals(disk.read(first), disk.read(first + "-copy"));
         }
         // A damaged truncation point lowers the recovery point to 0.
         return !path.equals(sparedCheckpoint) && !path.endsWith("/truncation-point");

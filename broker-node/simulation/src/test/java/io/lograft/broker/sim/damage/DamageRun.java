@@ -27,7 +27,6 @@ import java.util.function.Supplier;
 /** One run: under load, all replicas are damaged at once, and brokers die during the repair. One of the {@link Ending}s follows. */
 final class DamageRun {
     private static final long LIMIT_MS = 180_000;
-    private static final long COMBINING_LIMIT_MS = 15_000;
     private static final int GIVE_UP_ATTEMPTS = 5;
 
     /** What happens after the replicas have healed. */
@@ -81,9 +80,7 @@ final class DamageRun {
         }
         DamageInjector injector = new DamageInjector(cluster, doubtful);
         writeHistory();
-        if (!damageAndHeal(injector)) {
-            return;
-        }
+        damageAndHeal(injector);
         writers.resume();
         switch (ending) {
             case SECOND_ROUND -> {
@@ -111,8 +108,7 @@ final class DamageRun {
 
     // ---- damage that heals
 
-    /** Returns false if the brokers may refuse the repair, because no deleted key must return (C2). */
-    private boolean damageAndHeal(DamageInjector injector) {
+    private void damageAndHeal(DamageInjector injector) {
         reader.roam();
         // Beside two doubtful replicas, the third must stay in sync. Otherwise only an operator may choose a leader.
         List<ObservedDisk> mortal = doubtful.size() > 1 ? List.copyOf(doubtful) : cluster.disks();
@@ -125,16 +121,7 @@ final class DamageRun {
         pass(2_000);
         audit.requireCopies();
         writers.pause();
-        long refusedFromMs = world.nowMs() + COMBINING_LIMIT_MS;
-        await(
-                Invariant.DAMAGE_HEALS,
-                () -> audit.flaw(new BitSet())
-                        .filter(flaw -> world.nowMs() < refusedFromMs || !audit.hasCopiesThatMayNotBeCombined()));
-        if (audit.hasCopiesThatMayNotBeCombined()) {
-            audit.requireCopies();
-            return false;
-        }
-
+        awaitWhole();
         // Damage to a side file may stay unnoticed until the next start.
         doubtful.forEach(disk -> restart(disk.machine()));
         verifyAtRest();
@@ -143,7 +130,6 @@ final class DamageRun {
         cluster.disks().forEach(disk -> injector.strikeFile(disk, "leader-epoch-checkpoint"));
         cluster.disks().forEach(disk -> disk.machine().start());
         verifyAtRest();
-        return true;
     }
 
     /** Damages each disk while its broker runs, or after a clean stop, a kill or a power cut. */

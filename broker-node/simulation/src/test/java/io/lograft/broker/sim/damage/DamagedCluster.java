@@ -48,8 +48,6 @@ final class DamagedCluster implements SimTenant {
     private final Optional<SimBucket> bucket;
     private final CommittedRecords committed;
     private final Map<Integer, DamagedBroker> brokers = new HashMap<>();
-    /** The partitions whose tombstones expire within a run, or must be assumed to because a compaction checkpoint was damaged. */
-    private final Set<String> mayLackTombstones = new HashSet<>();
 
     private long deletionAskedBelow;
     private long deletedBelow;
@@ -72,16 +70,13 @@ final class DamagedCluster implements SimTenant {
         machines.start();
         Map<String, String> settings = new HashMap<>(Map.of("retention.ms", "-1", "retention.bytes", "-1"));
         if (workload.compacts()) {
-            if (world.chance(0.5)) {
-                mayLackTombstones.add(EVENTS_NAME);
-            }
             settings.putAll(Map.of(
                     "cleanup.policy",
                     "compact",
                     "min.cleanable.dirty.ratio",
                     "0." + world.between(1, 5),
                     "delete.retention.ms",
-                    mayLackTombstones(EVENTS) ? "2000" : "600000"));
+                    world.chance(0.75) ? "2000" : "600000"));
         }
         if (workload.hasRemoteStorage()) {
             settings.putAll(Map.of(
@@ -192,13 +187,6 @@ final class DamagedCluster implements SimTenant {
                                 .toList()
                         : ""));
         disk.suffer(damage);
-        if (damage.path().endsWith("/compaction-checkpoint")) {
-            mayLackTombstones.add(AtomicFileIo.parent(damage.path()));
-        }
-    }
-
-    boolean mayLackTombstones(PartitionId partition) {
-        return mayLackTombstones.contains(nameOf(partition));
     }
 
     /** Returns the offsets that need no replica, because they are deleted or in the bucket. */

@@ -47,19 +47,6 @@ final class ReplicaAudit {
         }
     }
 
-    /** Returns true if a partition has no whole replica, and combining its copies might bring deleted keys back. */
-    boolean hasCopiesThatMayNotBeCombined() {
-        return cluster.partitions().stream()
-                .filter(cluster::mayLackTombstones)
-                .anyMatch(partition -> cluster.image(partition).replicaIds().stream()
-                        .allMatch(broker -> cluster.replica(broker, partition)
-                                .filter(replica -> cluster.disk(broker)
-                                                .intactOffsets(replica.name())
-                                                .nextClearBit(0)
-                                        < replica.log().logEndOffset())
-                                .isPresent()));
-    }
-
     /** Describes a replica that is not in sync, or that lacks an intact batch outside of the excused offsets. */
     Optional<String> flaw(BitSet excused) {
         return cluster.partitions().stream()

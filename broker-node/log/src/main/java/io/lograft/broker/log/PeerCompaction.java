@@ -1,0 +1,51 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.compact.TombstoneHold;
+import io.lograft.model.BrokerId;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** Connects a log's compaction with that of the other replicas, as {@link TombstoneHold} describes. Needs exclusive access to the log. */
+public final class PeerCompaction {
+    private final PartitionLogState contents;
+    private final CompactionProgressTracker compactions;
+
+    PeerCompaction(PartitionLogState contents, CompactionProgressTracker compactions) {
+        this.contents = contents;
+        this.compactions = compactions;
+    }
+
+    /** Makes expired tombstones wait for {@link #answered}. */
+    public void enable() {
+        compactions.hold().enable();
+    }
+
+    /** Returns the offset to which the other replicas are to be compacted, if they must be asked now. */
+    public OptionalLong nextRequest(long nowMs) {
+        return contents.config().cleanup().compacts()
+                ? compactions.hold().nextRequest(compactions.nextHorizonMs(), nowMs)
+                : OptionalLong.empty();
+    }
+
+    /** Takes how far each other replica is compacted. The value is empty for one that has not answered. */
+    public void answered(Map<BrokerId, OptionalLong> peers, long nowMs) {
+        compactions
+                .hold()
+                .answered(
+                        peers,
+                        cleanedTo(),
+                        compactions.nextHorizonMs(),
+                        contents.config().cleanup().compaction().tombstoneMs(),
+                        nowMs);
+    }
+
+    /** Has this log compacted up to an offset whatever its dirty ratio is, and returns how far it is compacted now. */
+    public long requested(long offset) {
+        compactions.requestCleanedTo(offset);
+        return cleanedTo();
+    }
+
+    private long cleanedTo() {
+        return Math.max(compactions.checkpoint().cleanedTo(), contents.start().offset());
+    }
+}
