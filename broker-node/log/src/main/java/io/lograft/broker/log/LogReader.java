@@ -160,8 +160,22 @@ final class LogReader {
         }
     }
 
+    /** Reads only batches whose transactions have a known outcome, and throws at the first one that has not. */
+    static LogReadResult readDecided(
+            LogView view, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
+            throws IOException {
+        long decidedEnd = decidedEnd(view, offset, end);
+        LogReadResult read = read(view, offset, limit, decidedEnd, memory);
+        if (decidedEnd < end && read instanceof LogReadResult.Batches batches && batches.sizeBytes() == 0) {
+            // Compaction may have merged the first doubtful offset into the reader's batch.
+            BatchHeader first = view.segment(view.segmentOf(offset)).seek(offset).header();
+            return read(view, offset, limit, decidedEnd(view, first.lastOffset(), end), memory);
+        }
+        return read;
+    }
+
     /** Returns how far from this offset the outcomes of transactions are known, which is at most {@code end}. */
-    static long decidedEnd(LogView view, long offset, long end) throws DamagedRangeException {
+    private static long decidedEnd(LogView view, long offset, long end) throws DamagedRangeException {
         long decidedEnd = end;
         for (ProducerStateGap gap : view.damage().gaps()) {
             if (offset < gap.doubtfulFrom()) {

@@ -229,8 +229,7 @@ public final class PartitionLog {
             long offset, LogReadSizeLimit limit, long endOffsetExclusive, SegmentReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(contents::view, view -> {
-            LogReadResult read =
-                    LogReader.read(view, offset, limit, LogReader.decidedEnd(view, offset, endOffsetExclusive), memory);
+            LogReadResult read = LogReader.readDecided(view, offset, limit, endOffsetExclusive, memory);
             long end = read instanceof LogReadResult.Batches batches ? batches.nextOffset() : offset;
             return new ReadCommittedResult(read, view.aborted(offset, end));
         });

@@ -1,5 +1,7 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.cache.SegmentReadCache;
+import io.lograft.broker.log.io.CheckpointFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -466,6 +468,23 @@ final class LogDamageTest {
                 .as("a transaction whose marker is in the range")
                 .isInstanceOf(DamagedRangeException.class);
         assertRepairs("without the file");
+    }
+
+    @Test
+    void aReaderGetsTheErrorIfCompactionHasMergedTheStartOfADoubtfulTransactionAway() throws IOException {
+        store = new FaultyFileStore();
+        harness = LogHarness.created(store, CONFIG);
+        harness.append(Compactions.batch("a", "1", "b", "1", "c", "1"), 1, 1_000);
+        harness.append(Compactions.batch("d", "damaged"), 1, 1_000);
+        harness.append(Compactions.batch("e", "1"), 1, 1_000);
+        harness.closeCleanly(5);
+        // A snapshot from before the compaction says that a transaction began within what is now one batch.
+        CheckpointFile.replace(store, "orders-0/damaged-ranges", List.of("gap 3 4 1 false"));
+        harness.open(1_000);
+
+        assertThatThrownBy(() -> harness.log.readCommitted(
+                        0, new LogReadSizeLimit(200, Integer.MAX_VALUE), 5, SegmentReadCache.unshared()))
+                .isInstanceOf(DamagedRangeException.class);
     }
 
     private GiveUpPlanner.Plan giveUp(DamagedRange range) throws IOException {
