@@ -270,7 +270,7 @@ public record ClusterDescription(
      * broker.sicknesses().forEach(sickness -> System.out.println(sickness.description()));
      * }</pre>
      *
-     * @param kind hung-disk, slow-disk, stalled-loop or broken-link
+     * @param kind hung-disk, slow-disk, slow-broker, stalled-loop or broken-link
      * @param stage advised or widespread if nothing moves, and else excluded or probation
      * @param directoryId empty if the whole broker is sick
      * @param description a sentence that names the broker and the symptom

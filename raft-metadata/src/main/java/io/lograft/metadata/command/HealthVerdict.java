@@ -17,9 +17,16 @@ public record HealthVerdict(
     /** The kind of symptom. */
     public enum Kind {
         HUNG_DISK,
+        /** Commits wait for the broker alone, and this disk is the cause. */
         SLOW_DISK,
         STALLED_LOOP,
-        BROKEN_LINK;
+        BROKEN_LINK,
+        /** The broker is slow from another cause, which the detail names. It needs {@link Feature#SLOW_BROKERS}. */
+        SLOW_BROKER;
+
+        public boolean isSlowness() {
+            return this == SLOW_DISK || this == SLOW_BROKER;
+        }
 
         public boolean isStall() {
             return this == HUNG_DISK || this == STALLED_LOOP;

@@ -11,9 +11,11 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -362,11 +364,19 @@ public final class MetadataQuorum implements AutoCloseable {
      * whether one took over in time, and with false at once if there is none.
      */
     public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
+        return transferLeadership(timeoutMs, Set.of());
+    }
+
+    /** Transfers leadership like {@link #transferLeadership(long)}, but tries the {@code avoided} brokers last. */
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
         if (!raft().isLeader()) {
             return CompletableFuture.completedFuture(true);
         }
+        List<QuorumStatus.VoterStatus> successors = status().successors().stream()
+                .sorted(Comparator.comparing(voter -> avoided.contains(voter.broker())))
+                .toList();
         return transferLeadership(
-                new ArrayDeque<>(status().successors()), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+                new ArrayDeque<>(successors), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
     }
 
     private CompletableFuture<Boolean> transferLeadership(Deque<QuorumStatus.VoterStatus> successors, long deadlineNs) {

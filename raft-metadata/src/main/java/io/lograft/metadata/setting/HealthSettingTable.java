@@ -23,13 +23,14 @@ public final class HealthSettingTable {
             .byDefault(3_000)
             .changes(AT_RUN_TIME)
             .described("A log directory is sick if a read, write or fsync takes this long. A broker is sick if a"
-                    + " network thread stands still for this long. The controller's value applies.");
+                    + " network thread is blocked for this long. The controller's value applies.");
 
     public static final Setting<Duration> SLOW_FSYNC = ROWS.broker("health.slow.fsync.ms", millis(1, 3_600_000))
             .byDefault(100)
             .changes(AT_RUN_TIME)
-            .described("A log directory is sick if its fsyncs usually take this long, and also five times as long as"
-                    + " those of the other brokers. The controller's value applies.");
+            .described("A commit is slow if it waits this long for one replica, for an fsync or any other reason. A"
+                    + " broker is sick if slow commits wait for it alone for 4 of 10 seconds. Give all brokers the"
+                    + " same value.");
 
     public static final Setting<Duration> PROBATION = ROWS.broker("health.probation.ms", millis(1_000, 3_600_000))
             .byDefault(15_000)

@@ -21,6 +21,7 @@ import io.lograft.broker.app.member.KnownVotersFile;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.process.OpenFileLimit;
+import io.lograft.broker.app.process.OsNetworkThreadInspector;
 import io.lograft.broker.app.process.ThreadPoolSizing;
 import io.lograft.broker.app.remote.RemoteStorageAdminWiring;
 import io.lograft.broker.app.remote.RemoteStorageWiring;
@@ -152,10 +153,7 @@ public final class BrokerNode implements AutoCloseable {
             BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             node.balance.start(node.metrics);
-            node.controller.startHealthChecks(
-                    node.member.vitals()::latest,
-                    image -> SickBrokerDetectionSettings.of(
-                            image, node.config.brokerId(), node.serviceParts.settings()::startedWith));
+            node.controller.startHealthChecks(node.member.vitals()::latest, node::healthSettings);
             new BrokerIsolationMonitor(node.member).start();
             new HeapBudgetUpdater(node.config, node::image).start(node.metadataLoop);
             new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
@@ -222,7 +220,15 @@ public final class BrokerNode implements AutoCloseable {
                 ReplicationStackSettingsFactory.of(
                         config, sizing.writeLoops(), storages, this::ownListener, knownVoters.all()),
                 new BrokerReplicationStack.Environment(
-                        systemThreads, Clock.SYSTEM, transport, storages, metrics, this::votersKnown, fatal),
+                        systemThreads,
+                        Clock.SYSTEM,
+                        transport,
+                        storages,
+                        metrics,
+                        new OsNetworkThreadInspector(transport.threads()),
+                        this::healthSettings,
+                        this::votersKnown,
+                        fatal),
                 BrokerReplicationStack.Interceptors.NONE);
         session = member.session();
         metadataLoop = member.loop();
@@ -342,6 +348,10 @@ public final class BrokerNode implements AutoCloseable {
     private String readinessBlockedReason() {
         String ofVoter = controller.blockedReason(session.image().index());
         return ofVoter.isEmpty() ? kafka.blockedReason() : ofVoter;
+    }
+
+    private SickBrokerDetectionSettings healthSettings(ClusterImage image) {
+        return SickBrokerDetectionSettings.of(image, config.brokerId(), serviceParts.settings()::startedWith);
     }
 
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {

@@ -14,7 +14,9 @@ import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -81,10 +83,27 @@ final class BrokerHealthRuntime {
                 .toList();
         List<BrokerId> unreachable =
                 message.getUnreachableList().stream().map(BrokerId::new).toList();
-        evaluator.report(
-                broker,
-                new BrokerHealthSample(disks, message.getStalledLoopMs(), unreachable),
-                loop.clock().nowMs());
+        BrokerHealthSample.OfThreads threads = new BrokerHealthSample.OfThreads(
+                // A broker of version 0.5.0 reports only the second.
+                Math.max(message.getLoopStandstillMs(), message.getStalledLoopMs()),
+                message.getStalledLoopMs(),
+                message.getLateLoopMs(),
+                message.getPausedMs(),
+                message.getRunnablePercent(),
+                message.getCpuMsPerSecond());
+        BrokerHealthSample sample = new BrokerHealthSample(
+                disks,
+                threads,
+                new BrokerHealthSample.OfLinks(unreachable, byBroker(message.getRoundTripMsMap())),
+                new BrokerHealthSample.OfCommits(
+                        byBroker(message.getCommitWaitMsMap()), message.getAllFollowersWaitMs()));
+        evaluator.report(broker, sample, loop.clock().nowMs());
+    }
+
+    private static Map<BrokerId, Long> byBroker(Map<Integer, Long> byNumber) {
+        Map<BrokerId, Long> figures = new TreeMap<>();
+        byNumber.forEach((id, figure) -> figures.put(new BrokerId(id), figure));
+        return figures;
     }
 
     private void carryOut(BrokerHealthEvaluator.Decision decision) {

@@ -7,6 +7,7 @@ import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.UncleanElection;
 import io.lograft.metadata.ratis.MetadataCommitListener;
@@ -22,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -288,7 +291,7 @@ final class ControllerRuntime implements MetadataCommitListener {
                     heartbeats.isHeldUp()
                             ? "a network thread of this broker is blocked, so check its disks"
                             : "check listeners and advertised.address of this broker");
-            var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS);
+            var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS, sickBrokers());
         }
     }
 
@@ -296,9 +299,17 @@ final class ControllerRuntime implements MetadataCommitListener {
     void resign(String reason) {
         MetadataQuorumAccess voting = quorum;
         if (voting != null) {
-            var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS);
+            var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS, sickBrokers());
             LOG.warn("handing over as the controller: {}", reason);
         }
+    }
+
+    /** Two sick voters would otherwise hand the controller role back and forth. */
+    private Set<BrokerId> sickBrokers() {
+        return image().brokers().values().stream()
+                .filter(broker -> !broker.verdicts().isEmpty())
+                .map(BrokerImage::id)
+                .collect(Collectors.toSet());
     }
 
     BrokerHealthRuntime health() {

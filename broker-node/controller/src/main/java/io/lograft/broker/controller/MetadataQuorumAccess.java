@@ -10,6 +10,7 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -37,5 +38,10 @@ public interface MetadataQuorumAccess {
 
     CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs);
 
-    CompletableFuture<Boolean> transferLeadership(long timeoutMs);
+    default CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
+        return transferLeadership(timeoutMs, Set.of());
+    }
+
+    /** Hands over to another voter, and to one of {@code avoided} only if no other takes over. */
+    CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided);
 }

@@ -10,6 +10,7 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -68,7 +69,7 @@ record MetadataQuorumAdapter(MetadataQuorum quorum) implements MetadataQuorumAcc
     }
 
     @Override
-    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
-        return quorum.transferLeadership(timeoutMs);
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
+        return quorum.transferLeadership(timeoutMs, avoided);
     }
 }

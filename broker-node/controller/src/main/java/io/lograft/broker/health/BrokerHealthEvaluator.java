@@ -2,6 +2,7 @@ package io.lograft.broker.health;
 
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Stage;
 import io.lograft.metadata.command.MetadataCommand;
@@ -12,13 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides on the controller which brokers and log directories are sick: running, but with a hung or slow disk, a
- * blocked thread or a broken network link. It takes the brokers' health samples, and returns the changes to the
+ * Decides on the controller which brokers and log directories are sick: running, but holding up commits, or with a
+ * hung disk, a blocked thread or a broken link. It takes the brokers' health samples, and returns the changes to the
  * diagnoses that the metadata stores (health verdicts). Times are monotonic milliseconds. Owned by: controller loop,
  * for one Raft term.
  */
@@ -39,7 +42,11 @@ public final class BrokerHealthEvaluator {
     private final long reportAgeMaxMs;
     private final Map<BrokerRef, Report> reports = new TreeMap<>();
     private final Map<BrokerRef, Map<DirectoryId, HealthVerdictTracker>> trackers = new TreeMap<>();
-    private long suspendedUntilMs = Long.MIN_VALUE;
+    private final Map<BrokerRef, BrokerHealthHistory> histories = new TreeMap<>();
+    private final SharedSymptomBrake stallBrake = new SharedSymptomBrake();
+
+    /** It is separate, so that slow peers do not keep a leader that stands still. */
+    private final SharedSymptomBrake slownessBrake = new SharedSymptomBrake();
 
     /** A broker whose last report is older than {@code reportAgeMaxMs} keeps the verdicts that it has. */
     public BrokerHealthEvaluator(BrokerId self, long reportAgeMaxMs) {
@@ -54,35 +61,75 @@ public final class BrokerHealthEvaluator {
     public Decision evaluate(ClusterImage image, SickBrokerDetectionSettings settings, long nowMs, long wallMs) {
         reports.values().removeIf(report -> nowMs - report.timeMs() > reportAgeMaxMs);
         List<BrokerImage> brokers = image.replicaBrokers();
-        trackers.keySet().retainAll(brokers.stream().map(BrokerImage::ref).collect(Collectors.toSet()));
-        SortedMap<BrokerId, BrokerHealthSample> vitals = new TreeMap<>();
-        for (BrokerImage broker : brokers) {
-            if (broker.isLive() && reports.containsKey(broker.ref())) {
-                vitals.put(broker.id(), reports.get(broker.ref()).vitals());
-            } else {
-                trackersOf(broker).values().forEach(each -> each.unobserved(nowMs));
-            }
-        }
-        BrokerSymptomDetector detector = new BrokerSymptomDetector(image, self, vitals, settings);
-        if (detector.isWidespread()) {
-            // The broker that is the last to recover from a shared stall is not the culprit.
-            suspendedUntilMs = nowMs + settings.stallMs();
-        }
-        boolean isSuspended = nowMs < suspendedUntilMs;
-        Stage ifActing = isSuspended || detector.mayBeWidespread() ? Stage.WIDESPREAD : Stage.EXCLUDED;
+        Set<BrokerRef> registered = brokers.stream().map(BrokerImage::ref).collect(Collectors.toSet());
+        trackers.keySet().retainAll(registered);
+        histories.keySet().retainAll(registered);
+        SortedMap<BrokerId, BrokerHealthHistory> observed = observe(brokers, nowMs);
+        BrokerStallDetector stalls = new BrokerStallDetector(image, self, observed, settings);
+        SlowBrokerDetector slowness = new SlowBrokerDetector(image, self, observed, settings);
+        stallBrake.update(census(brokers, observed, stalls::isAffected), settings.stallMs(), nowMs);
+        slownessBrake.update(
+                census(brokers, observed, id -> stalls.isAffected(id) || slowness.isAffected(id)),
+                settings.stallMs(),
+                nowMs);
         HealthVerdictTracker.Round round = new HealthVerdictTracker.Round(
-                settings.acts() ? ifActing : Stage.ADVISED, settings.probationMs(), nowMs, wallMs);
+                stage(stallBrake, settings), stage(slownessBrake, settings), settings.probationMs(), nowMs, wallMs);
 
         List<MetadataCommand.JudgeBroker> changes = new ArrayList<>();
-        for (BrokerId id : vitals.keySet()) {
+        for (BrokerId id : observed.keySet()) {
             BrokerImage broker = image.brokers().get(id);
-            List<HealthVerdict> verdicts = verdicts(broker, detector.symptoms(id), round);
+            Map<DirectoryId, BrokerSymptom> symptoms = new TreeMap<>(slowness.symptoms(broker));
+            symptoms.putAll(stalls.symptoms(id));
+            if (!image.supports(Feature.SLOW_BROKERS)) {
+                symptoms.values().removeIf(symptom -> symptom.kind() == HealthVerdict.Kind.SLOW_BROKER);
+            }
+            List<HealthVerdict> verdicts = verdicts(broker, symptoms, round);
             if (!verdicts.equals(broker.verdicts())) {
                 changes.add(new MetadataCommand.JudgeBroker(broker.ref(), verdicts));
             }
         }
-        boolean isStalled = vitals.containsKey(self) && vitals.get(self).stalledMs() >= settings.stallMs();
-        return new Decision(changes, isStalled && settings.acts() && !isSuspended);
+        boolean isStalled = observed.containsKey(self) && stalls.isStalled(self);
+        return new Decision(changes, isStalled && settings.acts() && !stallBrake.isApplied());
+    }
+
+    /** Adds this round to the histories, and returns those of the live brokers that have reported recently. */
+    private SortedMap<BrokerId, BrokerHealthHistory> observe(List<BrokerImage> brokers, long nowMs) {
+        SortedMap<BrokerId, BrokerHealthHistory> observed = new TreeMap<>();
+        for (BrokerImage broker : brokers) {
+            BrokerHealthHistory history = histories.computeIfAbsent(broker.ref(), first -> new BrokerHealthHistory());
+            Report report = reports.get(broker.ref());
+            if (!broker.isLive()) {
+                history.fenced(nowMs);
+            }
+            if (broker.isLive() && report != null) {
+                history.add(report.vitals(), report.timeMs(), nowMs);
+                observed.put(broker.id(), history);
+            } else {
+                trackersOf(broker).values().forEach(each -> each.unobserved(nowMs));
+            }
+        }
+        return observed;
+    }
+
+    private static SharedSymptomBrake.Census census(
+            List<BrokerImage> brokers, Map<BrokerId, BrokerHealthHistory> observed, Predicate<BrokerId> isAffected) {
+        List<BrokerId> counted = brokers.stream()
+                .filter(BrokerImage::isLive)
+                .filter(broker -> broker.verdicts().stream().noneMatch(verdict -> verdict.stage() == Stage.EXCLUDED))
+                .map(BrokerImage::id)
+                .toList();
+        Map<Boolean, Set<BrokerId>> affected = counted.stream()
+                .filter(observed::containsKey)
+                .collect(Collectors.partitioningBy(isAffected, Collectors.toSet()));
+        Set<BrokerId> writing = affected.get(false).stream()
+                .filter(id -> observed.get(id).hasFlushed())
+                .collect(Collectors.toSet());
+        return new SharedSymptomBrake.Census(counted.size(), affected.get(true), affected.get(false), writing);
+    }
+
+    private static Stage stage(SharedSymptomBrake brake, SickBrokerDetectionSettings settings) {
+        Stage ifActing = brake.mayApply() ? Stage.WIDESPREAD : Stage.EXCLUDED;
+        return settings.acts() ? ifActing : Stage.ADVISED;
     }
 
     /**
@@ -90,9 +137,7 @@ public final class BrokerHealthEvaluator {
      * thread.
      */
     private List<HealthVerdict> verdicts(
-            BrokerImage broker,
-            Map<DirectoryId, BrokerSymptomDetector.Symptom> symptoms,
-            HealthVerdictTracker.Round round) {
+            BrokerImage broker, Map<DirectoryId, BrokerSymptom> symptoms, HealthVerdictTracker.Round round) {
         List<DirectoryId> subjects = new ArrayList<>(broker.directories().usable());
         subjects.add(DirectoryId.UNASSIGNED);
         List<HealthVerdict> verdicts = new ArrayList<>();

@@ -3,14 +3,13 @@ package io.lograft.broker.health;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
 import java.util.List;
+import java.util.Map;
 
-/**
- * A broker's measurements of its disks, threads and peer connections, as sent in its heartbeats.
- *
- * @param stalledLoopMs the longest current stall of its network threads
- * @param unreachable the live brokers that do not respond to it
- */
-public record BrokerHealthSample(List<OfDisk> disks, long stalledLoopMs, List<BrokerId> unreachable) {
+/** A broker's measurements, as sent in its heartbeats. Sums and shares cover the last {@link #WINDOW_MS}. */
+public record BrokerHealthSample(List<OfDisk> disks, OfThreads threads, OfLinks links, OfCommits commits) {
+    /** The time over which slowness is judged. */
+    public static final long WINDOW_MS = 10_000;
+
     /**
      * One log directory.
      *
@@ -20,8 +19,39 @@ public record BrokerHealthSample(List<OfDisk> disks, long stalledLoopMs, List<Br
     public record OfDisk(
             DirectoryId id, String path, String oldest, long oldestMs, long fsyncMs, long flushedBytesPerSecond) {}
 
-    /** Returns the longest current stall of any disk or loop. */
+    /**
+     * The network threads and their process.
+     *
+     * @param standstillMs how long a partition loop has finished no task now
+     * @param blockedMs the part of that time in which a thread was blocked
+     * @param lateMs the time in which a partition loop was late for its timers
+     * @param pausedMs the time in which the whole process stood still
+     * @param runnablePercent how often the busiest thread used a processor, or waited for one
+     */
+    public record OfThreads(
+            long standstillMs, long blockedMs, long lateMs, long pausedMs, int runnablePercent, long cpuMsPerSecond) {}
+
+    /**
+     * The links to the other live brokers.
+     *
+     * @param unreachable those that do not respond
+     */
+    public record OfLinks(List<BrokerId> unreachable, Map<BrokerId, Long> roundTripsMs) {}
+
+    /**
+     * The commits of the partitions that the broker leads.
+     *
+     * @param waitsMs the time in which they waited for one broker alone, which may be this one
+     * @param allFollowersMs the time in which they waited for all followers, but not for the leader's disk
+     */
+    public record OfCommits(Map<BrokerId, Long> waitsMs, long allFollowersMs) {}
+
+    /** Returns for how long a disk has hung or a thread has been blocked now. */
     long stalledMs() {
-        return disks.stream().mapToLong(OfDisk::oldestMs).reduce(stalledLoopMs, Math::max);
+        return disks.stream().mapToLong(OfDisk::oldestMs).reduce(threads.blockedMs(), Math::max);
+    }
+
+    long flushedBytesPerSecond() {
+        return disks.stream().mapToLong(OfDisk::flushedBytesPerSecond).sum();
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.broker.health;
 
-import io.lograft.broker.health.BrokerSymptomDetector.Symptom;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Kind;
@@ -17,11 +16,11 @@ import java.util.Optional;
  *
  * <pre>
  * current verdict       condition                             next verdict
- * none                  a stall, or another symptom for 2 s   EXCLUDED, ADVISED or WIDESPREAD
+ * none                  a symptom; a broken link for 2 s      EXCLUDED, ADVISED or WIDESPREAD
  * ADVISED, WIDESPREAD   moves become allowed                  EXCLUDED
  * ADVISED, WIDESPREAD   no symptom for 2 s                    none
  * EXCLUDED              no symptom for 2 s                    PROBATION
- * PROBATION             a stall, or another symptom for 2 s   EXCLUDED
+ * PROBATION             a symptom; a broken link for 2 s      EXCLUDED
  * PROBATION             no symptom for the probation time     none; a relapse doubles the probation time
  * </pre>
  *
@@ -38,40 +37,47 @@ final class HealthVerdictTracker {
     /**
      * The inputs that all trackers share in one evaluation round.
      *
-     * @param stage the stage that a new verdict gets
+     * @param stage the stage that a new verdict gets, unless it is one of slowness
      */
-    record Round(Stage stage, long probationMs, long nowMs, long wallMs) {}
+    record Round(Stage stage, Stage stageOfSlowness, long probationMs, long nowMs, long wallMs) {
+        Stage stageOf(Kind kind) {
+            return kind.isSlowness() ? stageOfSlowness : stage;
+        }
+    }
 
     private final DirectoryId directory;
     private long symptomSeenMs;
-    private long wellSeenMs;
+    private long linksIntactSeenMs;
     private long enforcedSeenMs;
     private long lastProbationMs;
 
     HealthVerdictTracker(DirectoryId directory, long nowMs) {
         this.directory = directory;
         symptomSeenMs = nowMs;
-        wellSeenMs = nowMs;
+        linksIntactSeenMs = nowMs;
     }
 
     /** The broker has not reported. That time shows neither that it is sick nor that it is well. */
     void unobserved(long nowMs) {
         symptomSeenMs = nowMs;
-        wellSeenMs = nowMs;
+        linksIntactSeenMs = nowMs;
     }
 
     /** The verdict that should follow the present one. */
-    Optional<HealthVerdict> next(Optional<HealthVerdict> present, Optional<Symptom> symptom, Round round) {
+    Optional<HealthVerdict> next(Optional<HealthVerdict> present, Optional<BrokerSymptom> symptom, Round round) {
         present.filter(verdict -> verdict.stage().isEnforced()).ifPresent(verdict -> {
             enforcedSeenMs = round.nowMs();
             lastProbationMs = verdict.probationMs();
         });
+        boolean isOfLink = symptom.isPresent() && symptom.get().kind() == Kind.BROKEN_LINK;
+        if (!isOfLink) {
+            linksIntactSeenMs = round.nowMs();
+        }
         if (symptom.isEmpty()) {
-            wellSeenMs = round.nowMs();
             return present.flatMap(verdict -> recovering(verdict, round));
         }
         symptomSeenMs = round.nowMs();
-        boolean isCertain = symptom.get().kind().isStall() || round.nowMs() - wellSeenMs >= STEADY_MS;
+        boolean isCertain = !isOfLink || round.nowMs() - linksIntactSeenMs >= STEADY_MS;
         return isCertain ? Optional.of(sick(present, symptom.get(), round)) : present;
     }
 
@@ -85,19 +91,22 @@ final class HealthVerdictTracker {
                 : Optional.empty();
     }
 
-    private HealthVerdict sick(Optional<HealthVerdict> present, Symptom symptom, Round round) {
+    private HealthVerdict sick(Optional<HealthVerdict> present, BrokerSymptom symptom, Round round) {
         if (present.isEmpty()) {
             return new HealthVerdict(
-                    directory, symptom.kind(), symptom.detail(), round.stage(), round.wallMs(), probationMs(round));
+                    directory,
+                    symptom.kind(),
+                    symptom.detail(),
+                    round.stageOf(symptom.kind()),
+                    round.wallMs(),
+                    probationMs(round));
         }
         HealthVerdict verdict = present.get();
-        // The times of a slow disk change with each report, which is not worth a change of the metadata.
-        boolean isStillSlow = verdict.kind() == Kind.SLOW_DISK && symptom.kind() == Kind.SLOW_DISK;
         return new HealthVerdict(
                 directory,
                 symptom.kind(),
-                isStillSlow ? verdict.detail() : symptom.detail(),
-                staysEnforced(verdict, round) ? Stage.EXCLUDED : round.stage(),
+                symptom.detail(),
+                staysEnforced(verdict, round) ? Stage.EXCLUDED : round.stageOf(symptom.kind()),
                 verdict.sinceMs(),
                 verdict.probationMs());
     }

@@ -15,7 +15,17 @@ import java.util.function.ToLongFunction;
  * consist of the time thresholds, and of whether the controller acts on a diagnosis. {@link HealthSettingTable} defines
  * them.
  */
-public record SickBrokerDetectionSettings(boolean acts, long stallMs, long slowFsyncMs, long probationMs) {
+public record SickBrokerDetectionSettings(boolean acts, long stallMs, long slowMs, long probationMs) {
+    /** Returns a third of the stall time. Brokers hit and report a shared stall at different moments. */
+    long nearStallMs() {
+        return stallMs / 3;
+    }
+
+    /** Returns the time after which a thread that finishes no task is sick, although it is not blocked. */
+    long standstillMsMax() {
+        return 10 * stallMs;
+    }
+
     /** The settings of one broker, which was started with the values that {@code configured} gives. */
     public static SickBrokerDetectionSettings of(
             ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {

@@ -2,7 +2,8 @@
  * Decides which brokers and log directories are sick.
  *
  * <p>Each heartbeat carries a broker's {@link io.lograft.broker.health.BrokerHealthSample}.
- * {@code BrokerSymptomDetector} compares those of all brokers at one moment, and finds the symptoms.
+ * {@code SlowBrokerDetector} finds the brokers that commits wait for, and {@code SlownessCauseFinder} says why.
+ * {@code BrokerStallDetector} finds what does not work at all.
  * {@link io.lograft.broker.health.BrokerHealthEvaluator} follows the symptoms over time, and turns them into verdicts.
  * The verdicts go into the metadata, where {@code SickReplicaPolicy} decides what they mean for each partition.
  *

@@ -12,6 +12,7 @@ import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -125,7 +126,7 @@ final class FuzzedQuorum implements MetadataQuorumAccess {
     }
 
     @Override
-    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
         isController &= !isDeposedByNextChange;
         return CompletableFuture.completedFuture(isController && handOversToFail-- <= 0 && timeoutMs > 1_000);
     }

@@ -2,8 +2,13 @@ package io.lograft.broker.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.health.BrokerHealthSample.OfCommits;
+import io.lograft.broker.health.BrokerHealthSample.OfDisk;
+import io.lograft.broker.health.BrokerHealthSample.OfLinks;
+import io.lograft.broker.health.BrokerHealthSample.OfThreads;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -21,16 +26,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three brokers with one disk each. Broker 1 is the controller. */
 final class BrokerHealthEvaluatorTest {
+    private static final BrokerHealthSample IDLE = new BrokerHealthSample(
+            List.of(), new OfThreads(0, 0, 0, 0, 5, 100), new OfLinks(List.of(), Map.of()), new OfCommits(Map.of(), 0));
+
     private final Map<Integer, BrokerHealthSample> vitals = new TreeMap<>();
     private BrokerHealthEvaluator judge = new BrokerHealthEvaluator(new BrokerId(1), 3_000);
     private SickBrokerDetectionSettings settings = new SickBrokerDetectionSettings(true, 3_000, 100, 15_000);
-    private ClusterImage image = ClusterImage.empty();
+    private ClusterImage image;
     private long nowMs;
     private int exclusions;
     private boolean hasResigned;
 
     BrokerHealthEvaluatorTest() {
-        submit(new MetadataCommand.FormCluster("test", MetadataVersion.LATEST));
+        form(MetadataVersion.LATEST);
+    }
+
+    private void form(int metadataVersion) {
+        image = ClusterImage.empty();
+        submit(new MetadataCommand.FormCluster("test", metadataVersion));
         for (int id = 1; id <= 3; id++) {
             submit(new MetadataCommand.RegisterBroker(
                     new BrokerId(id),
@@ -59,30 +72,159 @@ final class BrokerHealthEvaluatorTest {
     }
 
     @Test
-    void aSlowDiskMustStaySlowAndThenDoesNotHoverAtTheLimit() {
+    void aBrokerIsSlowOnceCommitsWaitForItTooLongAndThenDoesNotHoverAtTheLimit() {
         disk(3, 0, 200, 0);
-        assertThat(after(1_500)).isEmpty();
-        assertThat(after(1_000)).containsExactly("3 SLOW_DISK EXCLUDED");
+        waits(1, 3, 3_999);
+        assertThat(after(60_000)).isEmpty();
+        waits(1, 3, 4_000);
+        assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
+        assertThat(detail(3)).endsWith("because an fsync in log directory /data takes up to 200 ms");
         long index = image.index();
-        disk(3, 0, 90, 0);
+        disk(3, 0, 30, 0);
+        waits(1, 3, 2_000);
         after(60_000);
         assertThat(image.index()).isEqualTo(index);
     }
 
+    @Test
+    void aStutterIsNamedAlthoughTheUsualFsyncIsFast() {
+        disk(3, 2_400, 2, 0);
+        after(1_000);
+        well(3);
+        waits(3, 3, 5_000);
+        assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
+        assertThat(detail(3)).endsWith("takes up to 2400 ms");
+    }
+
     @ParameterizedTest
-    @CsvSource({"300, 300, 900, 0", "2, 300, 300, 0", "2, 2, 99, 0", "-1, -1, 300, 0", "2, 2, 300, 100000000"})
-    void aDiskIsNotSlowIfOthersAreTooOrNothingComparesOrItHasMoreToDo(
-            long first, long second, long third, long rateOfThird) {
-        disk(1, 0, first, 0);
-        disk(2, 0, second, 0);
-        disk(3, 0, third, rateOfThird);
+    @CsvSource({
+        "5000, 5, 100, its process pauses",
+        "0, 90, 50, it gets too little CPU time",
+        "0, 5, 100, for an unknown reason"
+    })
+    void otherCausesAreNamed(long pausedMs, int runnablePercent, long cpuMs, String cause) {
+        threads(3, new OfThreads(0, 0, 5_000, pausedMs, runnablePercent, cpuMs));
+        waits(1, 3, 5_000);
+        assertThat(after(250)).containsExactly("3 SLOW_BROKER EXCLUDED");
+        assertThat(detail(3)).endsWith(cause);
+    }
+
+    @Test
+    void anUnknownCauseIsNamedOnceItShows() {
+        waits(1, 3, 5_000);
+        after(250);
+        threads(3, new OfThreads(0, 0, 5_000, 5_000, 5, 100));
+        after(250);
+        assertThat(detail(3)).endsWith("its process pauses");
+    }
+
+    @Test
+    void aLeaderWithSlowLinksIsBlamedAndNotItsFollowers() {
+        roundTrips(Map.of(1, 300L, 2, 1L, 3, 1L));
+        commits(1, new OfCommits(Map.of(), 5_000));
+        assertThat(after(250)).containsExactly("1 SLOW_BROKER EXCLUDED");
+        assertThat(detail(1)).endsWith("its link with broker 2, 3 is slow");
+    }
+
+    @Test
+    void equallyDistantBrokersAreNotSlow() {
+        roundTrips(Map.of(1, 300L, 2, 300L, 3, 300L));
+        commits(1, new OfCommits(Map.of(), 10_000));
+        assertThat(after(60_000)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2, 100", "400, 600, 100", "2000, 2000, 200"})
+    void aSaturatedNetworkOrDiskIsNotSick(long oldestMs, long fsyncMs, long megabytesOfThird) {
+        disk(1, 0, 2, 100_000_000);
+        disk(2, 0, 2, 100_000_000);
+        disk(3, oldestMs, fsyncMs, megabytesOfThird * 1_000_000);
+        waits(1, 3, 10_000);
         assertThat(after(60_000)).isEmpty();
     }
 
     @Test
-    void aSharedStallIsNamedButMovesNothingEvenIfItBeginsAndEndsUnevenly() {
+    void aDiskThatStuttersUnderHeavyLoadIsSick() {
+        disk(1, 0, 2, 100_000_000);
+        disk(2, 0, 2, 100_000_000);
+        disk(3, 2_000, 2, 100_000_000);
+        waits(1, 3, 6_000);
+        assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, 1000", "10, 200"})
+    void aBrokerThatIsBusyWithItsWorkIsNotSick(int runnablePercentOfOthers, long cpuMsOfOthers) {
+        threads(1, new OfThreads(0, 0, 0, 0, runnablePercentOfOthers, cpuMsOfOthers));
+        threads(2, new OfThreads(0, 0, 0, 0, runnablePercentOfOthers, cpuMsOfOthers));
+        threads(3, new OfThreads(0, 0, 8_000, 0, 100, 1_000));
+        waits(1, 3, 10_000);
+        assertThat(after(60_000)).isEmpty();
+    }
+
+    @Test
+    void aRunnableThreadIsSickOnlyAfterTenTimesTheStallTimeAndNeverBlocked() {
+        threads(1, new OfThreads(29_000, 0, 0, 0, 100, 1_000));
+        assertThat(after(5_000)).isEmpty();
+        assertThat(hasResigned).isFalse();
+        threads(1, new OfThreads(30_000, 0, 0, 0, 100, 1_000));
+        assertThat(after(250)).containsExactly("1 SLOW_BROKER EXCLUDED");
+        assertThat(hasResigned).isTrue();
+    }
+
+    @Test
+    void onlyKindsThatOlderBrokersKnowAreStoredBeforeTheirMetadataVersion() {
+        form(Feature.SLOW_BROKERS.version() - 1);
+        waits(1, 3, 5_000);
+        assertThat(after(1_000)).isEmpty();
+        disk(3, 0, 200, 0);
+        assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
+    }
+
+    @Test
+    void theMissedProbesAndWaitsOfAStallAreNoNewSymptoms() {
+        links(3, 9_000, 1, 2);
+        links(2, 0, 3);
+        waits(1, 3, 9_000);
+        after(1_000);
+        links(3, 0, 1, 2);
+        assertThat(after(4_000)).containsExactly("3 STALLED_LOOP PROBATION");
+        assertThat(after(4_000)).containsExactly("3 BROKEN_LINK EXCLUDED");
+    }
+
+    @Test
+    void aSilentBrokerHasNoBrokenLink() {
+        judge = new BrokerHealthEvaluator(new BrokerId(1), 15_000);
+        after(250);
+        vitals.remove(3);
+        after(5_000);
+        links(2, 0, 3);
+        assertThat(after(5_000)).isEmpty();
+    }
+
+    @Test
+    void aSecondHungDiskIsExcludedToo() {
+        disk(3, 3_000, 2, 0);
+        after(10_000);
+        disk(2, 3_000, 2, 0);
+        assertThat(after(250)).containsExactly("2 HUNG_DISK EXCLUDED", "3 HUNG_DISK EXCLUDED");
+        disk(1, 3_000, 2, 0);
+        assertThat(after(60_000)).contains("1 HUNG_DISK WIDESPREAD");
+    }
+
+    @Test
+    void twoDisksThatHangTogetherAreExcludedIfAWritingPeerStaysWell() {
+        disk(2, 3_000, 2, 0);
+        disk(3, 3_000, 2, 0);
+        assertThat(after(6_000)).containsExactly("2 HUNG_DISK WIDESPREAD", "3 HUNG_DISK WIDESPREAD");
+        assertThat(after(250)).containsExactly("2 HUNG_DISK EXCLUDED", "3 HUNG_DISK EXCLUDED");
+    }
+
+    @Test
+    void aSharedStallIsNamedButMovesNothingEvenIfItBeginsAndEndsUnevenlyAndOneBrokerIsIdle() {
         disk(1, 3_000, 2, 0);
         disk(2, 1_500, 2, 0);
+        disk(3, 0, -1, 0);
         assertThat(after(10_000)).containsExactly("1 HUNG_DISK WIDESPREAD");
         well(2);
         after(2_000);
@@ -181,23 +323,48 @@ final class BrokerHealthEvaluatorTest {
         disk(id, 0, 2, 0);
     }
 
-    private void disk(int id, long oldestMs, long fsyncMs, long rate) {
-        vitals.put(
-                id,
-                new BrokerHealthSample(
-                        List.of(new BrokerHealthSample.OfDisk(
-                                directory(id), "/data", "an fsync", oldestMs, fsyncMs, rate)),
-                        0,
-                        List.of()));
+    private BrokerHealthSample of(int id) {
+        return vitals.getOrDefault(id, IDLE);
     }
 
-    private void links(int id, long stalledLoopMs, int... unreachable) {
-        vitals.put(
-                id,
-                new BrokerHealthSample(
-                        List.of(),
-                        stalledLoopMs,
-                        IntStream.of(unreachable).mapToObj(BrokerId::new).toList()));
+    private void disk(int id, long oldestMs, long fsyncMs, long rate) {
+        OfDisk disk = new OfDisk(directory(id), "/data", "an fsync", oldestMs, fsyncMs, rate);
+        vitals.put(id, new BrokerHealthSample(List.of(disk), of(id).threads(), of(id).links(), of(id).commits()));
+    }
+
+    private void threads(int id, OfThreads threads) {
+        vitals.put(id, new BrokerHealthSample(of(id).disks(), threads, of(id).links(), of(id).commits()));
+    }
+
+    private void links(int id, long blockedMs, int... unreachable) {
+        threads(id, new OfThreads(blockedMs, blockedMs, 0, 0, 5, 100));
+        links(id, new OfLinks(IntStream.of(unreachable).mapToObj(BrokerId::new).toList(), Map.of()));
+    }
+
+    private void links(int id, OfLinks links) {
+        vitals.put(id, new BrokerHealthSample(of(id).disks(), of(id).threads(), links, of(id).commits()));
+    }
+
+    /** A round trip takes the greater of the times of its two ends. */
+    private void roundTrips(Map<Integer, Long> msByBroker) {
+        msByBroker.forEach((id, ownMs) -> {
+            Map<BrokerId, Long> times = new TreeMap<>();
+            msByBroker.forEach((peer, peerMs) -> times.put(new BrokerId(peer), Math.max(ownMs, peerMs)));
+            times.remove(new BrokerId(id));
+            links(id, new OfLinks(List.of(), times));
+        });
+    }
+
+    private void waits(int leader, int replica, long ms) {
+        commits(leader, new OfCommits(Map.of(new BrokerId(replica), ms), 0));
+    }
+
+    private void commits(int id, OfCommits commits) {
+        vitals.put(id, new BrokerHealthSample(of(id).disks(), of(id).threads(), of(id).links(), commits));
+    }
+
+    private String detail(int id) {
+        return broker(id).verdicts().getFirst().detail();
     }
 
     private BrokerImage broker(int id) {

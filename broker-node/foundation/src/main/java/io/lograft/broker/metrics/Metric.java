@@ -28,7 +28,7 @@ public enum Metric {
             Section.CLUSTER,
             Type.GAUGE,
             "lograft_broker_is_sick",
-            "1 for a live broker with a hung or slow disk, a blocked thread or a broken link, and during its probation.",
+            "1 for a live broker with a hung or slow disk, a blocked thread, a broken link or other slowness, and during its probation.",
             "broker_id"),
     BROKERS_NOT_LIVE(
             Section.CLUSTER,

@@ -75,6 +75,9 @@ public final class BlockedThreadSocketCloser {
         if (!isStalled) {
             return;
         }
+        if (isNew) {
+            LOG.warn("shutting down {} connections, because a network thread is blocked", connections.size());
+        }
         Set<EventLoop> blocked = Set.copyOf(silent);
         for (Channel connection : List.copyOf(connections)) {
             if (isNew || blocked.contains(connection.eventLoop())) {

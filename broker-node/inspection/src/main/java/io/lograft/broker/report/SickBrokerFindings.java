@@ -52,6 +52,7 @@ public final class SickBrokerFindings {
         }
         return switch (sickness.kind()) {
             case "hung-disk", "slow-disk" -> "repair or replace that disk";
+            case "slow-broker" -> "check that broker's CPU time, garbage collection, network and disks";
             case "broken-link" -> "check the network between these brokers, and their advertised addresses";
             default -> "check that broker's disks, and restart it if they work";
         };

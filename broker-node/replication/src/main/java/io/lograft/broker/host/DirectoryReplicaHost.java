@@ -279,6 +279,11 @@ public final class DirectoryReplicaHost {
         }
     }
 
+    /** Returns what this directory's replicas on a partition loop share. Any thread. */
+    public PartitionLoopContext contextOn(EventLoop loop) {
+        return contexts.get(loop);
+    }
+
     /** Executes {@link ReplicaLifecycleEffect.Stop}. */
     CompletableFuture<Void> stop(PartitionId id) {
         return FileIoTask.supply(

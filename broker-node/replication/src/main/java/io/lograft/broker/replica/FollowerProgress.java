@@ -56,6 +56,7 @@ final class FollowerProgress {
     private final BrokerId id;
     private final FollowerSendState sendState = new FollowerSendState();
     private final FollowerLagTracker lag;
+    private final CommitWaitTimer commitWait = new CommitWaitTimer();
     private State state = State.DISCONNECTED;
     private long brokerEpoch;
 
@@ -194,6 +195,10 @@ final class FollowerProgress {
 
     FollowerLagTracker lag() {
         return lag;
+    }
+
+    CommitWaitTimer commitWait() {
+        return commitWait;
     }
 
     /** Returns when the follower must leave the ISR unless it catches up, or Long.MAX_VALUE while it is caught up. */

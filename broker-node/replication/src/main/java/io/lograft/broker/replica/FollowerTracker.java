@@ -142,7 +142,7 @@ final class FollowerTracker {
         return configuration.flushMode() == FlushMode.OS;
     }
 
-    private long localPosition() {
+    long localPosition() {
         boolean pageCacheCounts = isOsTopic() && log.flushMode() == FlushMode.OS;
         return HighWatermark.position(log.logEndOffset(), log.flushedOffset(), pageCacheCounts);
     }

@@ -17,6 +17,7 @@ final class LeaderRole {
     private final LeaderProduceHandler writes;
     private final LeaderTransactions transactions;
     private final IsrPolicy isr;
+    private final CommitWaitTracker commitWaits;
     private final LeaderLogStartAdvancer logStart;
     private final LeadershipTransferTrigger transferTrigger;
     private final int leaderEpoch;
@@ -36,6 +37,7 @@ final class LeaderRole {
         this.highWatermark = highWatermark;
         this.followers = new FollowerTracker(log);
         this.isr = new IsrPolicy(settings, log, followers);
+        this.commitWaits = new CommitWaitTracker(followers, log.logEndOffset());
         this.transferTrigger = transferTrigger;
         transferTrigger.begin(nowMs);
         this.leaderEpoch = configuration.leaderEpoch();
@@ -57,6 +59,10 @@ final class LeaderRole {
 
     LeaderTransactions transactions() {
         return transactions;
+    }
+
+    CommitWaitTracker commitWaits() {
+        return commitWaits;
     }
 
     // ---- metadata
@@ -239,6 +245,7 @@ final class LeaderRole {
 
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
         advanceHighWatermark(effects);
+        commitWaits.update(isr.counted(), log.logEndOffset(), nowMs);
         writes.completeDue(nowMs, effects);
         transactions.turnEnded(nowMs, effects);
         isr.review(Math.max(highWatermark.offset(), epochStartOffset), nowMs, effects);

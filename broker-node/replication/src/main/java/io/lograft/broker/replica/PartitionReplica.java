@@ -461,6 +461,18 @@ public final class PartitionReplica {
         return leader == null ? Long.MAX_VALUE : leader.leastSentOffset();
     }
 
+    /** Returns true while this replica leads, and one of several replicas lacks a record. */
+    public boolean hasCommitWaits() {
+        return leader != null && leader.commitWaits().isWaiting();
+    }
+
+    /** Adds the replicas that this leader's commits wait for. */
+    public void addCommitWaitsTo(SlowCommitTally tally) {
+        if (leader != null) {
+            leader.commitWaits().addTo(tally);
+        }
+    }
+
     /** Returns true while this replica is the leader. */
     public boolean isLeader() {
         return leader != null;

@@ -1,15 +1,23 @@
 package io.lograft.broker.vitals;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.log.io.DiskOperationTimer;
+import io.lograft.broker.replica.SlowCommitTally;
+import io.lograft.broker.replica.runtime.PartitionLoopContext;
+import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
- * Samples this broker's disk latencies, event loop stalls and unreachable peers, which its heartbeats report to the
- * controller. Owned by: metadata loop, except for {@link #latest}.
+ * Samples what this broker's commits wait for, and the state of its disks, threads and links. Its heartbeats report that
+ * to the controller. Owned by: metadata loop, except for {@link #latest}.
  */
 public final class BrokerHealthSampler {
     private static final long SAMPLE_MS = 250;
@@ -17,27 +25,65 @@ public final class BrokerHealthSampler {
     /** After a longer gap between two samples, the whole process has probably been paused. */
     private static final long GAP_MS_MAX = 1_500;
 
+    /** A partition loop, with the state that each log directory has on it. */
+    public record PartitionLoop(EventLoop loop, List<PartitionLoopContext> directories) {
+        /** See {@link PartitionLoopContext#addCommitWaitsTo}. */
+        boolean addCommitWaitsTo(SlowCommitTally tally) {
+            boolean hasWaited = false;
+            for (PartitionLoopContext directory : directories) {
+                hasWaited |= directory.addCommitWaitsTo(tally);
+            }
+            return hasWaited;
+        }
+    }
+
+    /** The parts of the broker that are measured. */
+    public record Parts(
+            LockedLogDirectories storages,
+            List<PartitionLoop> loops,
+            NetworkThreadInspector threads,
+            PeerReachabilityMonitor links) {}
+
     private final EventLoop loop;
-    private final LockedLogDirectories storages;
-    private final List<EventLoopStallMonitor> loops;
-    private final PeerReachabilityMonitor links;
+    private final Parts parts;
+    private final Supplier<SickBrokerDetectionSettings> settings;
+    private final Supplier<List<HealthVerdict>> ownVerdicts;
+    private final List<CommitWaitSampler> commitWaits;
+    private final NetworkThreadSampler threads;
+    private final StalledThreadLogger stacks;
+    private final RecentSum pausedMs = new RecentSum();
+    private long tickedMs;
     private long sampledMs;
     private long awakeSinceMs;
+    private volatile long slowMs;
     private volatile BrokerVitals latest = BrokerVitals.getDefaultInstance();
 
     public BrokerHealthSampler(
-            EventLoop loop, LockedLogDirectories storages, List<EventLoop> watched, PeerReachabilityMonitor links) {
+            BrokerId self,
+            EventLoop loop,
+            Parts parts,
+            Supplier<SickBrokerDetectionSettings> settings,
+            Supplier<List<HealthVerdict>> ownVerdicts) {
         this.loop = loop;
-        this.storages = storages;
-        this.loops = watched.stream().map(EventLoopStallMonitor::new).toList();
-        this.links = links;
+        this.parts = parts;
+        this.settings = settings;
+        this.ownVerdicts = ownVerdicts;
+        commitWaits = parts.loops().stream()
+                .map(watched -> new CommitWaitSampler(self, loop, watched, () -> slowMs))
+                .toList();
+        threads = new NetworkThreadSampler(
+                parts.threads(), parts.loops().stream().map(PartitionLoop::loop).toList());
+        stacks = new StalledThreadLogger(self, parts.threads());
         sampledMs = loop.clock().nowMs();
         awakeSinceMs = sampledMs;
     }
 
     public void start() {
-        loop.scheduleEvery(SAMPLE_MS, this::sample);
-        loop.scheduleEvery(PeerReachabilityMonitor.PROBE_MS, links::probeAll);
+        slowMs = settings.get().slowMs();
+        tickedMs = loop.clock().nowMs();
+        commitWaits.forEach(CommitWaitSampler::start);
+        loop.scheduleEvery(SAMPLE_MS, this::tick);
+        loop.scheduleEvery(PeerReachabilityMonitor.PROBE_MS, parts.links()::probeAll);
     }
 
     /** The last sample. Any thread. */
@@ -45,20 +91,35 @@ public final class BrokerHealthSampler {
         return latest;
     }
 
-    /**
-     * Takes a sample. A pause of the whole process, such as a garbage collection, does not count as a disk or loop
-     * stall.
-     */
-    public BrokerVitals sample() {
+    private void tick() {
+        SickBrokerDetectionSettings limits = settings.get();
+        slowMs = limits.slowMs();
         long nowMs = loop.clock().nowMs();
+        long elapsedMs = nowMs - tickedMs;
+        tickedMs = nowMs;
+        if (elapsedMs - SAMPLE_MS >= limits.slowMs()) {
+            pausedMs.add(elapsedMs - SAMPLE_MS, nowMs);
+        }
+        threads.sample(elapsedMs, awakeMs(nowMs), nowMs);
+        stacks.review(ownVerdicts.get(), threads, limits.stallMs());
+        sample();
+    }
+
+    /** A pause of the whole process, such as a garbage collection, does not count as a stall of a disk or loop. */
+    private long awakeMs(long nowMs) {
         if (nowMs - sampledMs > GAP_MS_MAX) {
             awakeSinceMs = nowMs;
         }
         sampledMs = nowMs;
-        long awakeMs = nowMs - awakeSinceMs;
+        return nowMs - awakeSinceMs;
+    }
 
-        BrokerVitals.Builder vitals = BrokerVitals.newBuilder();
-        for (LockedLogDirectory storage : storages.usable()) {
+    /** Takes a sample. */
+    public BrokerVitals sample() {
+        long nowMs = loop.clock().nowMs();
+        long awakeMs = awakeMs(nowMs);
+        BrokerVitals.Builder vitals = BrokerVitals.newBuilder().setPausedMs(pausedMs.at(nowMs));
+        for (LockedLogDirectory storage : parts.storages().usable()) {
             DiskOperationTimer.Reading disk = storage.timing();
             vitals.addDisksBuilder()
                     .setDirectoryId(storage.directoryId().toString())
@@ -68,10 +129,22 @@ public final class BrokerHealthSampler {
                     .setFsyncMs(disk.fsyncMs())
                     .setFlushedBytesPerSecond(disk.flushedBytesPerSecond());
         }
-        long stalledMs =
-                loops.stream().mapToLong(watch -> watch.stalledMs(nowMs)).max().orElse(0);
-        links.unreachable().forEach(peer -> vitals.addUnreachable(peer.value()));
-        latest = vitals.setStalledLoopMs(Math.min(awakeMs, stalledMs)).build();
+        threads.addTo(vitals, awakeMs, nowMs);
+        addCommitWaits(vitals, nowMs);
+        parts.links().unreachable().forEach(peer -> vitals.addUnreachable(peer.value()));
+        parts.links().roundTripsMs().forEach((peer, ms) -> vitals.putRoundTripMs(peer.value(), ms));
+        latest = vitals.build();
         return latest;
+    }
+
+    /** Each figure is that of the worst loop. */
+    private void addCommitWaits(BrokerVitals.Builder vitals, long nowMs) {
+        Map<BrokerId, Long> waitedMs = new TreeMap<>();
+        for (CommitWaitSampler each : commitWaits) {
+            each.mergeWaitsInto(waitedMs, nowMs);
+            vitals.setAllFollowersWaitMs(Math.max(vitals.getAllFollowersWaitMs(), each.allFollowersMs(nowMs)));
+            vitals.setLateLoopMs(Math.max(vitals.getLateLoopMs(), each.lateMs(nowMs)));
+        }
+        waitedMs.forEach((broker, ms) -> vitals.putCommitWaitMs(broker.value(), ms));
     }
 }

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the live brokers that this one cannot reach, by probing each once a second. It counts missed probes instead of
- * time, so a pause of this process does not make peers seem unreachable. Owned by: metadata loop.
+ * Finds the live brokers that this one cannot reach, or only slowly, by probing each once a second. It counts missed
+ * probes instead of time, so a pause of this process does not make peers seem unreachable. Owned by: metadata loop.
  */
 public final class PeerReachabilityMonitor implements AutoCloseable {
     static final long PROBE_MS = 1_000;
@@ -24,7 +24,10 @@ public final class PeerReachabilityMonitor implements AutoCloseable {
     private final EventLoop loop;
     private final PeerChannels channels;
     private final Map<BrokerId, Integer> missedProbes = new TreeMap<>();
+    private final Map<BrokerId, RoundTrips> roundTrips = new TreeMap<>();
     private boolean isClosed;
+
+    private record RoundTrips(long previousMs, long lastMs) {}
 
     /**
      * Creates a monitor that owns and closes the channels. They must carry nothing else, so that a probe never waits
@@ -38,6 +41,7 @@ public final class PeerReachabilityMonitor implements AutoCloseable {
     /** Sets the brokers to probe. */
     public void watch(Set<BrokerId> peers) {
         missedProbes.keySet().retainAll(peers);
+        roundTrips.keySet().retainAll(peers);
         peers.forEach(peer -> missedProbes.putIfAbsent(peer, 0));
     }
 
@@ -50,6 +54,7 @@ public final class PeerReachabilityMonitor implements AutoCloseable {
 
     private void probe(BrokerId peer) {
         channels.channelTo(peer).ifPresent(ManagedChannel::resetConnectBackoff);
+        long sentMs = loop.clock().nowMs();
         channels.call(
                         peer,
                         ControllerServiceGrpc.getProbeMethod(),
@@ -57,9 +62,23 @@ public final class PeerReachabilityMonitor implements AutoCloseable {
                         MISSED_PROBES_MAX * PROBE_MS)
                 .whenComplete((response, failure) -> {
                     if (failure == null || isBusy(failure)) {
-                        loop.execute(() -> missedProbes.replace(peer, 0));
+                        long tookMs = loop.clock().nowMs() - sentMs;
+                        loop.execute(() -> answered(peer, tookMs));
                     }
                 });
+    }
+
+    private void answered(BrokerId peer, long tookMs) {
+        if (missedProbes.replace(peer, 0) != null) {
+            roundTrips.merge(peer, new RoundTrips(tookMs, tookMs), (old, now) -> new RoundTrips(old.lastMs(), tookMs));
+        }
+    }
+
+    /** Returns for each peer the shorter of its last two round trips, because one late answer says nothing. */
+    Map<BrokerId, Long> roundTripsMs() {
+        Map<BrokerId, Long> shortest = new TreeMap<>();
+        roundTrips.forEach((peer, both) -> shortest.put(peer, Math.min(both.previousMs(), both.lastMs())));
+        return shortest;
     }
 
     /** A broker that says it is busy has been reached. */

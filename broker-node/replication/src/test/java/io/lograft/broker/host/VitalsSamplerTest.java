@@ -3,18 +3,24 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.vitals.BrokerHealthSampler;
+import io.lograft.broker.vitals.NetworkThreadInspector;
+import io.lograft.broker.vitals.NetworkThreadInspector.State;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +30,27 @@ final class VitalsSamplerTest {
     private final Set<String> held = new HashSet<>();
     private final HostFixture.TestDisk disk = new HostFixture.TestDisk(1);
     private BrokerHealthSampler sampler;
+    private State stateIfHeld = State.BLOCKED;
+    private List<HealthVerdict> verdicts = List.of();
+    private int stackCount;
+
+    private final class HeldThread implements NetworkThreadInspector {
+        @Override
+        public List<State> states() {
+            return List.of(held.contains("second") ? stateIfHeld : State.IDLE);
+        }
+
+        @Override
+        public String stalledStacks() {
+            stackCount++;
+            return "";
+        }
+
+        @Override
+        public long processCpuMs() {
+            return world.nowMs() / 4;
+        }
+    }
 
     @BeforeEach
     void start() throws IOException {
@@ -33,11 +60,16 @@ final class VitalsSamplerTest {
         PeerReachabilityMonitor links =
                 new PeerReachabilityMonitor(loop, new PeerChannels(null, peer -> Optional.empty()));
         links.watch(Set.of(new BrokerId(2)));
+        List<BrokerHealthSampler.PartitionLoop> loops = Stream.of("first", "second")
+                .map(name -> new BrokerHealthSampler.PartitionLoop(threads.loop(name, world.clock()), List.of()))
+                .toList();
         sampler = new BrokerHealthSampler(
+                HostFixture.SELF,
                 loop,
-                LockedLogDirectories.open(HostFixture.SELF, List.of(disk)),
-                List.of(threads.loop("first", world.clock()), threads.loop("second", world.clock())),
-                links);
+                new BrokerHealthSampler.Parts(
+                        LockedLogDirectories.open(HostFixture.SELF, List.of(disk)), loops, new HeldThread(), links),
+                () -> new SickBrokerDetectionSettings(true, 3_000, 100, 15_000),
+                () -> verdicts);
         sampler.start();
         pass(1_000);
     }
@@ -54,6 +86,46 @@ final class VitalsSamplerTest {
         held.clear();
         pass(4_000);
         assertThat(sampler.latest().getStalledLoopMs()).isZero();
+    }
+
+    @Test
+    void aRunnableThreadIsSlowAndNotBlocked() {
+        stateIfHeld = State.RUNNABLE;
+        held.add("second");
+        pass(12_000);
+        assertThat(sampler.latest().getStalledLoopMs()).isZero();
+        assertThat(sampler.latest().getLoopStandstillMs()).isGreaterThan(11_000);
+        assertThat(sampler.latest().getRunnablePercent()).isEqualTo(100);
+        assertThat(sampler.latest().getCpuMsPerSecond()).isEqualTo(250);
+        assertThat(stackCount).isOne();
+    }
+
+    @Test
+    void theStackOfABlockedThreadIsLoggedOnceWithItsVerdict() {
+        held.add("second");
+        pass(4_000);
+        assertThat(stackCount).isZero();
+        verdicts = List.of(new HealthVerdict(
+                DirectoryId.UNASSIGNED,
+                HealthVerdict.Kind.STALLED_LOOP,
+                "blocked",
+                HealthVerdict.Stage.EXCLUDED,
+                0,
+                0));
+        pass(4_000);
+        assertThat(stackCount).isOne();
+    }
+
+    @Test
+    void aLateLoopWithoutCommitsHoldsUpNone() {
+        held.add("second");
+        pass(2_000);
+        held.clear();
+        pass(1_000);
+        assertThat(sampler.latest().getLateLoopMs()).isBetween(2_000L, 2_200L);
+        assertThat(sampler.latest().getCommitWaitMsMap()).isEmpty();
+        pass(10_000);
+        assertThat(sampler.latest().getLateLoopMs()).isZero();
     }
 
     @Test

@@ -10,14 +10,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
- * A run with one lasting fault that kills no process. Beside the usual checks of safety, it checks that the clients go on
+ * A run with a lasting fault that kills no process. Beside the usual checks of safety, it checks that the clients go on
  * while the fault lasts. The seed draws the cluster, the victim, and whether the clients use transactions.
  */
 final class GrayRun {
     private static final long STEP_MS = 100;
     private static final int SLOW_FSYNC_MS = 1_000;
+
+    /** A commit takes two such steps or more. */
+    private static final int SLOW_STEP_MS = 500;
 
     /** Less than one slow fsync, and enough for a change of the leader. */
     private static final long WAIT_MS_MAX = 900;
@@ -25,24 +29,43 @@ final class GrayRun {
     /** Producers also abort, die and fence each other, so a healthy id pauses for seconds too. */
     private static final long TRANSACTION_PAUSE_MS_MAX = 12_000;
 
-    /** What goes wrong, and after which time the clients must no longer notice it. */
+    /** What goes wrong, after which time the clients must no longer notice it, and what the verdicts may say. */
     enum Ailment {
-        SLOW_DISK(15_000),
-        HUNG_FSYNCS(8_000),
-        HUNG_WRITES(10_000),
-        FLAPPING_DISK(45_000),
-        ONE_WAY_LINK(15_000),
-        ALL_DISKS_SLOW(0),
-        ALL_DISKS_HUNG(0);
+        SLOW_DISK(15_000, 1, "an fsync .* takes"),
+        STUTTERING_DISK(15_000, 1, "an fsync .* takes"),
+        SLOW_WRITES(15_000, 1, "a write .* takes"),
+        SLOW_LINKS(15_000, 1, "its link .* is slow"),
+        PAUSES(15_000, 1, "its process pauses"),
+        SHORT_OF_CPU(15_000, 1, "too little CPU time"),
+        ENDLESS_TASK(40_000, 1, "finishes no task"),
+        HUNG_FSYNCS(8_000, 1, "hangs"),
+        HUNG_WRITES(10_000, 1, "hangs|is blocked"),
+        SECOND_HUNG_DISK(20_000, 2, "hangs|is blocked"),
+        TWO_HUNG_DISKS(20_000, 2, "hangs"),
+        FLAPPING_DISK(45_000, 3, "hangs"),
+        ONE_WAY_LINK(15_000, 1, "is broken"),
+        ALL_DISKS_SLOW,
+        ALL_DISKS_HUNG(0, 0, "hangs"),
+        ALL_SHORT_OF_CPU,
+        /** One broker is saturated by more work than the others have. */
+        SKEWED_LOAD,
+        /** A thread is busy with one task for seconds, as when it loads classes on an overloaded machine. */
+        LONG_TASK,
+        NONE;
 
         private final long boundMs;
+        private final int exclusionsMax;
+        private final String cause;
 
-        Ailment(long boundMs) {
-            this.boundMs = boundMs;
+        /** It deserves no verdict. */
+        Ailment() {
+            this(0, 0, "no verdict");
         }
 
-        boolean isShared() {
-            return this == ALL_DISKS_SLOW || this == ALL_DISKS_HUNG;
+        Ailment(long boundMs, int exclusionsMax, String cause) {
+            this.boundMs = boundMs;
+            this.exclusionsMax = exclusionsMax;
+            this.cause = cause;
         }
     }
 
@@ -57,6 +80,9 @@ final class GrayRun {
         this.ailment = ailment;
         cluster = SimCluster.withSafeDefaults(seed, seed % 2 == 0 ? SimWorkload.PLAIN : SimWorkload.TRANSACTIONS);
         world = cluster.world();
+        if (ailment.exclusionsMax == 2) {
+            cluster.allowSingleReplica();
+        }
         cluster.quorum().distort(mistake);
     }
 
@@ -79,19 +105,52 @@ final class GrayRun {
             case SLOW_DISK -> victim.slowDiskEvenly(SLOW_FSYNC_MS);
             case HUNG_FSYNCS -> victim.stickDisk();
             case HUNG_WRITES -> victim.stickWrites();
-            case FLAPPING_DISK -> flap(victim);
+            case STUTTERING_DISK -> repeat(victim::stickDisk, 2_500, victim::healDisk, 4_000);
+            case FLAPPING_DISK -> repeat(victim::stickDisk, 6_000, victim::healDisk, 10_000);
+            case SLOW_WRITES -> victim.slowWrites(SLOW_STEP_MS);
+            case SLOW_LINKS -> cluster.network().slowLinksOf(victim.id(), SLOW_STEP_MS);
+            case PAUSES ->
+                repeat(
+                        () -> victim.process().pauseUntil(Long.MAX_VALUE),
+                        1_500,
+                        () -> victim.process().pauseUntil(0),
+                        2_500);
+            case SHORT_OF_CPU -> victim.cpu().starve(2 * SLOW_STEP_MS, SimCpu.USUAL_PERCENT / 2);
+            case ENDLESS_TASK -> victim.cpu().hold();
+            case SECOND_HUNG_DISK -> {
+                victim.stickDisk();
+                world.after(10_000, () -> leaderOrPeerOf(victim).stickWrites());
+            }
+            case TWO_HUNG_DISKS -> List.of(victim, leaderOrPeerOf(victim)).forEach(SimMachine::stickDisk);
             case ONE_WAY_LINK -> cluster.network().cut(victim.id(), victim.id() % cluster.size() + 1);
             case ALL_DISKS_SLOW ->
                 cluster.machines().forEach(machine -> machine.slowDiskEvenly(world.between(150, 400)));
             case ALL_DISKS_HUNG -> cluster.machines().forEach(SimMachine::stickDisk);
+            case ALL_SHORT_OF_CPU ->
+                cluster.machines()
+                        .forEach(machine -> machine.cpu().starve(world.between(20, 800), SimCpu.USUAL_PERCENT));
+            case SKEWED_LOAD -> victim.cpu().starve(SLOW_STEP_MS, 100);
+            case LONG_TASK -> {
+                victim.cpu().hold();
+                world.after(world.between(4_000, 10_000), victim.cpu()::heal);
+            }
+            case NONE -> {}
         }
     }
 
-    private void flap(SimMachine victim) {
+    /** Returns the leader of the first partition, or the next broker if that is {@code victim}. */
+    private SimMachine leaderOrPeerOf(SimMachine victim) {
+        int leader = cluster.partitionImage(cluster.userPartitions().getFirst())
+                .orElseThrow()
+                .leader();
+        return cluster.machine(leader == victim.id() ? leader % cluster.size() + 1 : leader);
+    }
+
+    private void repeat(Runnable begin, long lastsMs, Runnable end, long periodMs) {
         if (!isOver) {
-            victim.stickDisk();
-            world.after(6_000, victim::healDisk);
-            world.after(10_000, () -> flap(victim));
+            begin.run();
+            world.after(lastsMs, end);
+            world.after(periodMs, () -> repeat(begin, lastsMs, end, periodMs));
         }
     }
 
@@ -99,6 +158,7 @@ final class GrayRun {
         for (long endMs = world.nowMs() + ms; world.nowMs() < endMs; ) {
             world.runUntil(world.nowMs() + STEP_MS);
             countExclusions();
+            checkCauses();
             check.run();
         }
     }
@@ -112,13 +172,19 @@ final class GrayRun {
                 exclusions++;
             }
         }
-        if (exclusions > (ailment.isShared() ? 0 : ailment == Ailment.FLAPPING_DISK ? 3 : 1)) {
+        if (exclusions > ailment.exclusionsMax) {
             throw Invariant.FEW_MOVES.broken(exclusions + " exclusions" + situation());
         }
     }
 
+    private void checkCauses() {
+        if (!verdicts().stream().allMatch(Pattern.compile(ailment.cause).asPredicate())) {
+            throw Invariant.RIGHT_CAUSE.broken("expected: " + ailment.cause + situation());
+        }
+    }
+
     private void checkProgress(long fromMs) {
-        if (ailment.isShared()) {
+        if (ailment.exclusionsMax == 0) {
             return;
         }
         if (cluster.longestWaitMs() > WAIT_MS_MAX) {

@@ -59,9 +59,9 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
 
     /** A stuck write blocks a broker's sockets, but for its own calls to controllers, which have their own thread. */
     private boolean isBlocked() {
-        return (server != null && server.isAlive() && server.machine().areWritesStuck())
+        return (server != null && server.isAlive() && server.machine().areSocketsUnread())
                 || (client.isAlive()
-                        && client.machine().areWritesStuck()
+                        && client.machine().areSocketsUnread()
                         && !ControllerServiceGrpc.SERVICE_NAME.equals(method.getServiceName()));
     }
 
@@ -85,7 +85,9 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
         server.calls().add(this);
         up.send(() -> atServer = startServer(server.serving(method), headers));
         if (DEADLINES_MS.containsKey(name)) {
-            world.after(DEADLINES_MS.get(name), () -> giveUp(Status.DEADLINE_EXCEEDED));
+            // The table's deadlines are shorter than the real ones, so a slow link must not use them up.
+            long roundTripMs = 2L * network.linkDelayMs(client.id(), server.id());
+            world.after(DEADLINES_MS.get(name) + roundTripMs, () -> giveUp(Status.DEADLINE_EXCEEDED));
         }
     }
 
@@ -204,15 +206,29 @@ public final class SimCall<Q, R> extends ClientCall<Q, R> {
 
         private long stalledSinceMs = Long.MAX_VALUE;
 
+        /** When the last message leaves a slow link. Later ones must not overtake it after the link has healed. */
+        private long delayedUntilMs = -1;
+
         Direction(SimProcess from, SimProcess to) {
             this.from = from;
             this.to = to;
         }
 
         void send(Runnable delivery) {
-            if (!isBroken && !isClosed && from.isAlive()) {
-                add(delivery);
+            if (isBroken || isClosed || !from.isAlive()) {
+                return;
             }
+            int linkMs = network.linkDelayMs(from.id(), to.id());
+            if (linkMs == 0 && delayedUntilMs < world.nowMs()) {
+                add(delivery);
+                return;
+            }
+            delayedUntilMs = Math.max(delayedUntilMs, world.nowMs() + linkMs);
+            world.after(delayedUntilMs - world.nowMs(), () -> {
+                if (!isBroken) {
+                    add(delivery);
+                }
+            });
         }
 
         void add(Runnable delivery) {

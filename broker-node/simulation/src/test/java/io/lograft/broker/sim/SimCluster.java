@@ -68,13 +68,14 @@ public final class SimCluster {
     private final SimWorld world;
     private final SimNetwork network;
     private final SimChecker checker;
+    private final NeedlessCureChecker cures;
     private final CompactionChecker compactions = new CompactionChecker(this);
     private final TransactionChecker transactionChecker = new TransactionChecker();
     private final SimWorkload workload;
     private final Mutation mutation;
     private final Optional<SimTenant> tenant;
     private FlushMode wantedMode;
-    private final int minimum;
+    private int minimum;
     private final boolean changesSettings;
     private final boolean losesTails;
     private final boolean reassigns;
@@ -123,6 +124,11 @@ public final class SimCluster {
         return cluster;
     }
 
+    /** Lets one replica commit alone. To be called before the run. */
+    void allowSingleReplica() {
+        minimum = 1;
+    }
+
     /** A cluster with the safe defaults and one disk for each broker. It may share its world with other clusters. */
     public SimCluster(SimWorld world, SimTenant tenant) {
         this(0, world, SimWorkload.OF_A_TENANT, Mutation.NONE, Optional.of(tenant));
@@ -132,7 +138,8 @@ public final class SimCluster {
         this.workload = workload;
         this.world = world;
         this.tenant = tenant;
-        this.network = new SimNetwork(world);
+        this.cures = new NeedlessCureChecker(world);
+        this.network = new SimNetwork(world, cures);
         this.checker = new SimChecker(this);
         this.mutation = mutation;
         FlushMode drawn = tenant.isPresent() || world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
@@ -512,6 +519,7 @@ public final class SimCluster {
         operator.ifPresent(SimOperator::end);
         for (SimMachine machine : machines) {
             machine.healDisk();
+            machine.cpu().heal();
             machine.start();
             if (machine.isRunning()) {
                 machine.process().pauseUntil(world.nowMs());
@@ -595,6 +603,10 @@ public final class SimCluster {
 
     SimNetwork network() {
         return network;
+    }
+
+    NeedlessCureChecker cures() {
+        return cures;
     }
 
     public SimQuorum quorum() {

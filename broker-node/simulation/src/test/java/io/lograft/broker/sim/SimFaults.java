@@ -156,6 +156,7 @@ final class SimFaults {
         Fault fault = mix.get(world.between(0, mix.size() - 1));
         SimMachine machine = cluster.machine(world.between(1, cluster.size()));
         world.trace(() -> "FAULT " + fault + " at broker " + machine.id());
+        cluster.cures().faultInjected();
         try {
             strike(fault, machine);
         } catch (IOException failed) {

@@ -20,10 +20,12 @@ public final class SimMachine {
     private final SimWorld world;
     private final int id;
     private final SimStorage storage;
+    private final SimCpu cpu;
 
     private SimProcess process;
     private int fsyncMaxMs = FSYNC_MS_MAX;
     private int fsyncMinMs = 1;
+    private int writeMs;
     private boolean isDiskStuck;
     private boolean areWritesStuck;
     private long clockAheadMs;
@@ -32,6 +34,7 @@ public final class SimMachine {
         this.cluster = cluster;
         this.world = cluster.world();
         this.id = id;
+        this.cpu = new SimCpu(this, world);
 
         this.storage = new SimStorage(
                 world,
@@ -47,6 +50,14 @@ public final class SimMachine {
 
     public SimStorage storage() {
         return storage;
+    }
+
+    SimCpu cpu() {
+        return cpu;
+    }
+
+    void faultInjected() {
+        cluster.cures().faultInjected();
     }
 
     /** Null while none runs. */
@@ -135,6 +146,7 @@ public final class SimMachine {
     }
 
     private void end(int silentMs) {
+        faultInjected();
         SimProcess gone = process;
         process = null;
         gone.kill(silentMs);
@@ -168,18 +180,33 @@ public final class SimMachine {
     // ---- the disk and the clock
 
     void slowDisk(int newFsyncMaxMs) {
+        faultInjected();
         fsyncMaxMs = newFsyncMaxMs;
     }
 
     /** Every fsync takes this long. */
     void slowDiskEvenly(int fsyncMs) {
+        slowDisk(fsyncMs);
         fsyncMinMs = fsyncMs;
-        fsyncMaxMs = fsyncMs;
+    }
+
+    /** Each turn of a partition loop has a write that takes about this long. */
+    void slowWrites(int ms) {
+        faultInjected();
+        writeMs = ms;
+    }
+
+    boolean areWritesSlow() {
+        return writeMs > 0;
+    }
+
+    int writeMs() {
+        return areWritesSlow() ? world.between(writeMs, writeMs + writeMs / 4) : 0;
     }
 
     /** Writes hang as well as fsyncs, which blocks the partitions' loops and the sockets of their threads. */
     void stickWrites() {
-        isDiskStuck = true;
+        stickDisk();
         areWritesStuck = true;
     }
 
@@ -187,7 +214,13 @@ public final class SimMachine {
         return areWritesStuck;
     }
 
+    /** The network thread runs neither its loops nor its sockets. */
+    boolean areSocketsUnread() {
+        return areWritesStuck || cpu.isHeld();
+    }
+
     public void stickDisk() {
+        faultInjected();
         isDiskStuck = true;
     }
 
@@ -198,6 +231,7 @@ public final class SimMachine {
     public void healDisk() {
         fsyncMaxMs = FSYNC_MS_MAX;
         fsyncMinMs = 1;
+        writeMs = 0;
         isDiskStuck = false;
         areWritesStuck = false;
         storage.disks().forEach(SimDisk::heal);

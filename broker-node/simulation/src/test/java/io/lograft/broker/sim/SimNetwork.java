@@ -15,10 +15,15 @@ final class SimNetwork {
     /** Directed links that are cut, as from * 1000 + to. */
     private final Set<Integer> cut = new TreeSet<>();
 
-    private int sessionDelayMs;
+    private final NeedlessCureChecker cures;
 
-    SimNetwork(SimWorld world) {
+    private int sessionDelayMs;
+    private int distantBroker;
+    private int distanceMs;
+
+    SimNetwork(SimWorld world, NeedlessCureChecker cures) {
         this.world = world;
+        this.cures = cures;
     }
 
     boolean isUp(int from, int to) {
@@ -31,12 +36,25 @@ final class SimNetwork {
     }
 
     void cut(int from, int to) {
+        cures.faultInjected();
         cut.add(from * 1000 + to);
+    }
+
+    /** Each message between this broker and another one takes so much longer. */
+    void slowLinksOf(int broker, int delayMs) {
+        cures.faultInjected();
+        distantBroker = broker;
+        distanceMs = delayMs;
+    }
+
+    int linkDelayMs(int from, int to) {
+        return (from == distantBroker) != (to == distantBroker) ? distanceMs : 0;
     }
 
     void healAll() {
         cut.clear();
         sessionDelayMs = 0;
+        distanceMs = 0;
     }
 
     /** Whatever brokers and controllers tell each other takes up to so much longer. */

@@ -100,6 +100,8 @@ public final class SimProcess implements SimThreads.Processor {
                         dialer,
                         storages,
                         BrokerMetrics.NONE,
+                        machine.cpu(),
+                        image -> HEALTH,
                         (voters, stalled) -> {},
                         cause -> fatal = cause),
                 cluster.tenant().map(SimTenant::interceptors).orElseGet(watch::interceptors));
@@ -180,7 +182,7 @@ public final class SimProcess implements SimThreads.Processor {
     @Override
     public boolean isHeld(String thread) {
         return isPaused()
-                || (machine.areWritesStuck() && thread.startsWith("partition"))
+                || (machine.areSocketsUnread() && thread.startsWith("partition"))
                 || (machine.isDiskStuck()
                         && (thread.equals("flush") || thread.equals("storage") || thread.equals("log-change")));
     }
@@ -191,21 +193,27 @@ public final class SimProcess implements SimThreads.Processor {
             case "flush" -> machine.fsyncMs();
             case "storage", "log-change", "replica-read" -> world.between(0, 8);
             case "recovery", "purge", "move" -> world.between(0, 100);
-            default -> world.chance(0.2) ? world.between(0, 3) : 0;
+            default ->
+                (world.chance(0.2) ? world.between(0, 3) : 0)
+                        + (thread.startsWith("partition")
+                                ? machine.writeMs() + machine.cpu().delayMs()
+                                : 0);
         };
     }
 
     /** All disks of a machine are slow or stuck together. */
     @Override
     public Runnable timed(String thread, Runnable task) {
-        if (!thread.equals("flush")) {
+        boolean isSlowWrite = machine.areWritesSlow() && thread.startsWith("partition");
+        if (!isSlowWrite && !thread.equals("flush")) {
             return task;
         }
-        List<DiskOperationTimer.Running> fsyncs = machine.storage().disks().stream()
-                .map(disk -> disk.timer().begin(DiskOperationTimer.Kind.FSYNC, 0))
+        DiskOperationTimer.Kind kind = isSlowWrite ? DiskOperationTimer.Kind.WRITE : DiskOperationTimer.Kind.FSYNC;
+        List<DiskOperationTimer.Running> operations = machine.storage().disks().stream()
+                .map(disk -> disk.timer().begin(kind, 0))
                 .toList();
         return () -> {
-            fsyncs.forEach(DiskOperationTimer.Running::end);
+            operations.forEach(DiskOperationTimer.Running::end);
             task.run();
         };
     }
@@ -224,7 +232,7 @@ public final class SimProcess implements SimThreads.Processor {
     }
 
     private void whenSocketsAreRead(EventLoop loop, Runnable task) {
-        if (machine.areWritesStuck()) {
+        if (machine.areSocketsUnread()) {
             loop.schedule(50, () -> whenSocketsAreRead(loop, task));
         } else {
             task.run();
@@ -237,6 +245,9 @@ public final class SimProcess implements SimThreads.Processor {
 
     public void pauseUntil(long timeMs) {
         resumeAtMs = timeMs;
+        if (isPaused()) {
+            machine.faultInjected();
+        }
     }
 
     // ---- its calls

@@ -10,12 +10,14 @@ import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.UncleanElection;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -41,6 +43,8 @@ public final class SimQuorum {
 
     /** It does not stand in the next election; null for none. */
     private SimProcess resigned;
+
+    private Set<BrokerId> avoidedSuccessors = Set.of();
 
     private UnaryOperator<MetadataCommand> distortion = UnaryOperator.identity();
     private long lastIndex;
@@ -118,11 +122,13 @@ public final class SimQuorum {
     }
 
     /** The controller of that term gives way to another voter. Returns false if its term is over. */
-    boolean handOver(int inTerm) {
+    boolean handOver(int inTerm, Set<BrokerId> avoided) {
         if (!isCurrent(inTerm)) {
             return false;
         }
+        cluster.cures().cured("controller " + current.id() + " resigns");
         resigned = current;
+        avoidedSuccessors = avoided;
         depose();
         return true;
     }
@@ -140,7 +146,11 @@ public final class SimQuorum {
             }
         }
         candidates.remove(resigned);
+        if (candidates.stream().anyMatch(process -> !avoidedSuccessors.contains(process.brokerId()))) {
+            candidates.removeIf(process -> avoidedSuccessors.contains(process.brokerId()));
+        }
         resigned = null;
+        avoidedSuccessors = Set.of();
         if (!candidates.isEmpty()) {
             term++;
             // The new leader's log has a prefix of the commands that were under way.
@@ -216,7 +226,9 @@ public final class SimQuorum {
 
     private MetadataCommandReply carryOut(MetadataCommand command) {
         long index = ++lastIndex;
-        MetadataCommandResult decision = mistakes.decide(image, index, distortion.apply(command));
+        MetadataCommand distorted = distortion.apply(command);
+        cluster.cures().carriedOut(distorted);
+        MetadataCommandResult decision = mistakes.decide(image, index, distorted);
         List<MetadataRecord> records = decision.records();
         ClusterImage before = image;
         image = records.isEmpty() ? image : image.apply(index, records);

@@ -11,6 +11,7 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
@@ -102,7 +103,7 @@ final class SimVoter implements MetadataQuorumAccess {
     }
 
     @Override
-    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
-        return CompletableFuture.completedFuture(quorum.handOver(term));
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
+        return CompletableFuture.completedFuture(quorum.handOver(term, avoided));
     }
 }

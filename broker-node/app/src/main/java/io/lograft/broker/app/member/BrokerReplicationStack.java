@@ -13,6 +13,7 @@ import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.DirectoryMoveScheduler;
 import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.host.HostedReplicas;
@@ -40,13 +41,18 @@ import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.BrokerChannelFactory;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.vitals.BrokerHealthSampler;
+import io.lograft.broker.vitals.NetworkThreadInspector;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ReplicateRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -89,6 +95,8 @@ public final class BrokerReplicationStack {
             BrokerChannelFactory dialer,
             LockedLogDirectories storages,
             BrokerMetrics metrics,
+            NetworkThreadInspector inspector,
+            Function<ClusterImage, SickBrokerDetectionSettings> healthSettings,
             BiConsumer<VoterSet, Set<BrokerId>> voters,
             Consumer<Throwable> fatal) {}
 
@@ -152,7 +160,7 @@ public final class BrokerReplicationStack {
                 environment.threads().workers("move", 1),
                 settings.maintenance().moveBytesPerSecond());
         EventLoopGroup loops = environment.threads().networkLoops("partition", settings.partitionLoops(), clocks);
-        addDirectories(environment, loops, interceptors);
+        List<DirectoryReplicaHost> directories = addDirectories(environment, loops, interceptors);
         links = new PeerReachabilityMonitor(
                 loop,
                 new PeerChannels(
@@ -160,7 +168,7 @@ public final class BrokerReplicationStack {
                         () -> session.image().clusterId(),
                         new MetadataImageLookup(session::image)::address));
         session.addListener(new LiveBrokerNotifier(self, links::watch));
-        vitals = new BrokerHealthSampler(loop, environment.storages(), loops.all(), links);
+        vitals = healthSampler(environment, loops, directories);
         session.reportVitalsFrom(vitals::sample);
 
         repairs = new RepairService(
@@ -174,8 +182,26 @@ public final class BrokerReplicationStack {
         relay.attach(startup);
     }
 
-    private void addDirectories(Environment environment, EventLoopGroup loops, Interceptors interceptors) {
+    private BrokerHealthSampler healthSampler(
+            Environment environment, EventLoopGroup loops, List<DirectoryReplicaHost> directories) {
+        BrokerId self = settings.session().broker();
+        List<BrokerHealthSampler.PartitionLoop> watched = loops.all().stream()
+                .map(each -> new BrokerHealthSampler.PartitionLoop(
+                        each,
+                        directories.stream().map(host -> host.contextOn(each)).toList()))
+                .toList();
+        return new BrokerHealthSampler(
+                self,
+                loop,
+                new BrokerHealthSampler.Parts(environment.storages(), watched, environment.inspector(), links),
+                () -> environment.healthSettings().apply(session.image()),
+                () -> session.image().broker(self).map(BrokerImage::verdicts).orElse(List.of()));
+    }
+
+    private List<DirectoryReplicaHost> addDirectories(
+            Environment environment, EventLoopGroup loops, Interceptors interceptors) {
         ThreadSource threads = environment.threads();
+        List<DirectoryReplicaHost> added = new ArrayList<>();
 
         ReplicaControllerPort proposals =
                 new IsrProposalSender(settings.session().broker(), session);
@@ -198,9 +224,10 @@ public final class BrokerReplicationStack {
                     coordinatorPort);
             DirectoryReplicaHost.Setup setup = new DirectoryReplicaHost.Setup(
                     loops, threads, ofHosts, interceptors.replicas().apply(storage.directoryId()));
-            hosts.add(new LogDirectoryRegistry.Host(
-                    storage, new DirectoryReplicaHost(storage.directory(), setup, registry, dependencies), diskBudget));
+            added.add(new DirectoryReplicaHost(storage.directory(), setup, registry, dependencies));
+            hosts.add(new LogDirectoryRegistry.Host(storage, added.getLast(), diskBudget));
         }
+        return added;
     }
 
     private ReplicateRequest.Hello hello() {

@@ -42,6 +42,11 @@ public enum OsProcessState {
         return fields.length <= START_TICKS ? -1 : Long.parseLong(fields[START_TICKS]);
     }
 
+    /** Returns the state in the line of a process or thread, such as R for runnable. */
+    static String stateLetter(String line) {
+        return fields(line)[STATE];
+    }
+
     /** The fields after the process name. */
     private static String[] fields(String line) {
         return line.substring(line.lastIndexOf(')') + 1).strip().split(" ", -1);

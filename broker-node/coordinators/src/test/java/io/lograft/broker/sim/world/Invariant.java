@@ -124,6 +124,10 @@ public enum Invariant {
     PROGRESS,
     /** Trouble that all brokers share excludes none, and a disk that flaps is excluded few times. */
     FEW_MOVES,
+    /** A verdict names the fault that was injected, and no other. */
+    RIGHT_CAUSE,
+    /** Before the first fault, no broker is called sick and no controller resigns. */
+    NO_CURE_WITHOUT_FAULT,
     /** A broker that is well again loses its verdicts. */
     VERDICTS_END,
 

@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.broker.replica.SlowCommitTally;
 import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ public final class PartitionLoopContext {
     private final JournalFlushBatcher journal;
     private final List<JournalFlushBatcher.Round> journalRounds = new ArrayList<>();
     private final Set<FlushableMessageStream> touchedStreams = new LinkedHashSet<>();
+    private final List<ReplicaRuntime> waitingLeaders = new ArrayList<>();
     private List<ReplicaRuntime> touchedPartitions = new ArrayList<>();
     private List<ReplicaRuntime> spare = new ArrayList<>();
 
@@ -57,6 +59,18 @@ public final class PartitionLoopContext {
     /** The partition has had events; its turn ends with the batch. Called once a turn by each partition. */
     void touched(ReplicaRuntime partition) {
         touchedPartitions.add(partition);
+    }
+
+    /** Lists a leader whose commit waits, until {@link #addCommitWaitsTo} finds that none does. */
+    void commitWaits(ReplicaRuntime leader) {
+        waitingLeaders.add(leader);
+    }
+
+    /** Adds the replicas that commits wait for. Returns true if any commit has waited since the last call. */
+    public boolean addCommitWaitsTo(SlowCommitTally tally) {
+        boolean hasWaited = !waitingLeaders.isEmpty();
+        waitingLeaders.removeIf(leader -> !leader.addCommitWaitsTo(tally));
+        return hasWaited;
     }
 
     /** The stream has something to flush. */

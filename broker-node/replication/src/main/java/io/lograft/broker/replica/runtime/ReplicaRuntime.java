@@ -13,6 +13,7 @@ import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.SlowCommitTally;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.validation.ProducedBatchValidator;
@@ -74,6 +75,7 @@ public final class ReplicaRuntime {
     private volatile boolean hasFailed;
     private boolean isTouched;
     private boolean hasViewChanged;
+    private boolean isListedAsWaiting;
 
     /** A pure replica with the log that it decides about. */
     public record Core(
@@ -458,6 +460,20 @@ public final class ReplicaRuntime {
         flushes.startIfNeeded();
         publish();
         timer.update();
+        if (!isListedAsWaiting && replica.hasCommitWaits()) {
+            isListedAsWaiting = true;
+            context.loopContext().commitWaits(this);
+        }
+    }
+
+    /** Adds the replicas that commits wait for. Returns false if none waits, which ends the listing. Loop only. */
+    boolean addCommitWaitsTo(SlowCommitTally tally) {
+        isListedAsWaiting = !isStopped && replica.hasCommitWaits();
+        // While the log is lent, the followers' acknowledgements are not read.
+        if (isListedAsWaiting && !context.loop().isLogLent()) {
+            replica.addCommitWaitsTo(tally);
+        }
+        return isListedAsWaiting;
     }
 
     private void publish() {
