@@ -241,6 +241,7 @@ class PlantedTroublesTest {
     @Order(3)
     void aFollowersDisksHang() {
         makeController(1);
+        brokers.expectFaults();
         logs.freeze();
         metadata.freeze();
         write(ProducerRecord.of("orders", "not for broker 3"));
