@@ -347,7 +347,8 @@ final class SimTransactionalProducer {
                 renew();
             } else if (flow == TransactionProtocolVersion.V2) {
                 continueAs(next);
-            } else if (hasStrayWrite) {
+            } else if (hasStrayWrite || !next.equals(producer)) {
+                // Kafka's producer asks for a new epoch too, after the coordinator has aborted its transaction.
                 renew();
             } else {
                 beginSoon();
