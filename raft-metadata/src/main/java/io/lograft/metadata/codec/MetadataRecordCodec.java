@@ -205,6 +205,7 @@ public final class MetadataRecordCodec {
                 .addAllOffsetGaps(TopicCreationCodec.offsetGaps(topic.growth().offsetGaps()))
                 .addAllRenamedEpochs(topic.growth().renamedEpochs())
                 .setRestoredMs(topic.restoredMs())
+                .setResumedMs(topic.growth().resumedMs())
                 .build();
     }
 

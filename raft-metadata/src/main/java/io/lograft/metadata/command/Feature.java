@@ -72,6 +72,9 @@ public enum Feature {
     DEAD_LETTER_PRINCIPAL(7, "storing which user chose a dead-letter topic"),
     SCRUB(7, "the scrub"),
 
+    /** Includes {@code remote.restore.hold.ms}, held objects in manifests, and the time of a topic's last restore. */
+    RESTORE_HOLDS(8, "restore points that keep their records"),
+    UNFINISHED_QUEUE_RECORDS(8, "a queue's unfinished records in restore points and mirrors"),
     TRIMMED_OBJECTS(8, "retention within remote objects"),
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),

@@ -20,14 +20,16 @@ import java.util.stream.IntStream;
  *     offsets of lost records. Indexed by partition number; partitions that were added after the last gap are omitted
  * @param renamedEpochs for a topic that was restored under another name: each partition's first leader epoch under the
  *     present name. Partitions that were added later are omitted
+ * @param resumedMs when the topic last came back with records, by its own restore or its cluster's; 0 if it never has
  */
 public record TopicGrowth(
         int wantedReplicaCount,
         SortedMap<Integer, Long> partitionsAddedMs,
         List<OffsetGaps> offsetGaps,
-        List<Integer> renamedEpochs) {
+        List<Integer> renamedEpochs,
+        long resumedMs) {
     /** The value for a topic that is unchanged since its creation and lacks no replicas. */
-    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of());
+    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of(), 0);
 
     public TopicGrowth {
         partitionsAddedMs = Collections.unmodifiableSortedMap(new TreeMap<>(partitionsAddedMs));
@@ -36,13 +38,13 @@ public record TopicGrowth(
     }
 
     public TopicGrowth withWantedReplicas(int replicaCount) {
-        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs);
+        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs);
     }
 
     public TopicGrowth withAddition(int firstPartition, long timeMs) {
         SortedMap<Integer, Long> added = new TreeMap<>(partitionsAddedMs);
         added.put(firstPartition, timeMs);
-        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs);
+        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs, resumedMs);
     }
 
     public OffsetGaps gapsOf(int partition) {
@@ -55,7 +57,8 @@ public record TopicGrowth(
                 wantedReplicaCount,
                 partitionsAddedMs,
                 IntStream.range(0, partitionCount).mapToObj(ofPartition).toList(),
-                renamedEpochs);
+                renamedEpochs,
+                resumedMs);
     }
 
     /** 0 if the partition has always had its topic's present name. */
@@ -65,6 +68,11 @@ public record TopicGrowth(
 
     /** Needs {@link Feature#RENAMED_EPOCHS}. */
     public TopicGrowth withRenamedEpochs(List<Integer> epochs) {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs);
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, resumedMs);
+    }
+
+    /** Any time but 0 needs {@link Feature#RESTORE_HOLDS}. */
+    public TopicGrowth resumedAt(long timeMs) {
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, timeMs);
     }
 }

@@ -31,7 +31,7 @@ public final class RestoreMetadataCommandHandler {
 
     static MetadataCommandResult decide(ClusterImage image, RestoreStep step) {
         return switch (step) {
-            case RestoreStep.Undelete undelete -> undelete(image, undelete);
+            case RestoreStep.Undelete undelete -> resumed(image, undelete, undelete(image, undelete));
             case RestoreStep.Begin begin -> begin(image, begin);
             case RestoreStep.Adopt adopt ->
                 image.remote().isBeingRestored() ? adopt(image, adopt) : noRestoreInProgress();
@@ -42,6 +42,22 @@ public final class RestoreMetadataCommandHandler {
             case RestoreStep.AdoptReplicas found -> RestoredReplicaAdopter.adopt(image, found);
             case RestoreStep.Finish finish -> finish(image, finish.origin());
         };
+    }
+
+    /** Notes the time in the restored topic, so that retention waits for its readers. */
+    private static MetadataCommandResult resumed(
+            ClusterImage image, RestoreStep.Undelete step, MetadataCommandResult restored) {
+        if (!image.supports(Feature.RESTORE_HOLDS)) {
+            return restored;
+        }
+        return new MetadataCommandResult(
+                restored.records().stream()
+                        .map(record -> record instanceof TopicRecord topic
+                                        && topic.id().equals(step.id())
+                                ? topic.with(topic.configs(), topic.growth().resumedAt(step.timeMs()))
+                                : record)
+                        .toList(),
+                restored.reply());
     }
 
     private static MetadataCommandResult undelete(ClusterImage image, RestoreStep.Undelete step) {

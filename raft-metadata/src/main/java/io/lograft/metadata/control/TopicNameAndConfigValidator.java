@@ -2,6 +2,7 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
@@ -84,6 +85,10 @@ public final class TopicNameAndConfigValidator {
 
     private static Optional<MetadataCommandReply> checkKey(Setting<?> setting, int metadataVersion) {
         String name = "topic setting " + setting.topicKey();
+        if (setting.equals(RemoteStorageSettingTable.RESTORE_HOLD)
+                && !Feature.RESTORE_HOLDS.isSupportedAt(metadataVersion)) {
+            return Optional.of(tooNew(name, Feature.RESTORE_HOLDS.version(), metadataVersion));
+        }
         return (setting.section() == SettingSection.SCHEMAS && !Feature.SCHEMAS.isSupportedAt(metadataVersion))
                 ? Optional.of(tooNew(name, Feature.SCHEMAS.version(), metadataVersion))
                 : checkVersion(name, setting.isNewInMetadata(), metadataVersion);

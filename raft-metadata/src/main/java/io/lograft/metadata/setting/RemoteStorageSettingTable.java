@@ -13,6 +13,9 @@ import java.time.Duration;
 public final class RemoteStorageSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.REMOTE);
 
+    /** Four times the default age of a restore point. */
+    public static final long RESTORE_HOLD_DEFAULT_MS = 3_600_000;
+
     public static final Setting<String> REMOTE_URL = ROWS.broker(
                     "remote.storage.url",
                     matching(
@@ -113,6 +116,11 @@ public final class RemoteStorageSettingTable {
             .byDefault(900_000)
             .described("How long committed records wait for their upload if they do not fill an object.");
 
+    public static final Setting<Long> RESTORE_HOLD = ofRemoteTopics("remote.restore.hold.ms", longsFrom(0))
+            .byDefault(RESTORE_HOLD_DEFAULT_MS)
+            .described("Deleted records stay in remote storage until the next restore point is saved, but at most this"
+                    + " long. With 0, no deletion waits for a restore point or after a restore, and a restored group"
+                    + " may skip records.");
     public static final Setting<Boolean> REMOTE_COPY_DISABLED = ofRemoteTopics("remote.log.copy.disable", flag())
             .byDefault(false)
             .described("If true, nothing more is uploaded. Uploaded records can be read until retention deletes them.");

@@ -4,6 +4,7 @@ import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
@@ -11,6 +12,7 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.legacy.RestoreEpochEndOffsetLookup;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -80,7 +82,8 @@ public record OffsetBackupCollector(
         Map<String, Set<TopicId>> outputs = new HashMap<>();
         for (QueueStateShard.Start start : shard.entries()) {
             offsets.add(BackedUpGroupOffset.ofQueue(
-                    start.queue(), start.partition(), offsetOf(start, now), start.deadLetterEpoch()));
+                            start.queue(), start.partition(), start.offset(), start.deadLetterEpoch())
+                    .with(unfinishedOf(start, now)));
             QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
                     .ofGroup(now.settings(SettingsOwner.group(start.queue())))
                     .flatMap(now::topic)
@@ -101,10 +104,13 @@ public record OffsetBackupCollector(
     }
 
     /** A queue's state is lowered only when the leader of a restored partition has loaded it. */
-    private static long offsetOf(QueueStateShard.Start start, ClusterImage now) {
+    private static UnfinishedQueueRecords unfinishedOf(QueueStateShard.Start start, ClusterImage now) {
+        UnfinishedQueueRecords saved = now.supports(Feature.UNFINISHED_QUEUE_RECORDS)
+                ? start.unfinished()
+                : UnfinishedQueueRecords.allFrom(start.offset());
         return start.deadLetterEpoch().isPresent()
-                ? start.offset()
-                : Math.min(start.offset(), keptEnd(start.partition(), start.lastEpoch(), now));
+                ? saved
+                : saved.upTo(keptEnd(start.partition(), start.lastEpoch(), now));
     }
 
     private static long keptEnd(PartitionId partition, int leaderEpoch, ClusterImage now) {

@@ -12,6 +12,9 @@ public sealed interface QueuePartitionAdminOperation {
 
     record Describe() implements QueuePartitionAdminOperation {}
 
+    /** Also lists the oldest unfinished records, for a mirror. A leader of an older version lists none. */
+    record ListUnfinished() implements QueuePartitionAdminOperation {}
+
     /** Lists the records that hold others up, or the one that holds up this key. */
     record Explain(Optional<ByteBuffer> key) implements QueuePartitionAdminOperation {}
 
@@ -26,8 +29,16 @@ public sealed interface QueuePartitionAdminOperation {
     /** Stores the first offset by {@code share.auto.offset.reset}, unless the partition has state already. */
     record Start() implements QueuePartitionAdminOperation {}
 
-    /** Drops all state, leases too, and continues at this offset. */
-    record Reset(long offset) implements QueuePartitionAdminOperation {}
+    /** Drops all state, leases too, and continues with these records. */
+    record Reset(UnfinishedQueueRecords unfinished) implements QueuePartitionAdminOperation {
+        public Reset(long offset) {
+            this(UnfinishedQueueRecords.allFrom(offset));
+        }
+
+        public long offset() {
+            return unfinished.startOffset();
+        }
+    }
 
     /** Drops all state, leases too. */
     record Delete() implements QueuePartitionAdminOperation {}

@@ -88,7 +88,7 @@ final class RemoteStorageObjectDump {
                         manifest.extent().endOffset(),
                         manifest.extent().sizeBytes(),
                         manifest.topic().settings()));
-        manifest.entries().forEach(this::entry);
+        manifest.referencedEntries().forEach(this::entry);
     }
 
     private void page(ReadOnlyFile file) throws IOException, ObjectStoreException {

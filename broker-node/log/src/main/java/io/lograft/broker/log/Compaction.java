@@ -100,6 +100,10 @@ public final class Compaction {
             long tombstoneMs = config.cleanup().compaction().tombstoneMs();
             return tombstoneMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + tombstoneMs;
         }
+
+        long passedHorizonMs() {
+            return config.cleanup().compaction().restoreHold().passedHorizonMs(nowMs);
+        }
     }
 
     /** A written segment that is to take the place of others. Its files are on the disk. */
@@ -219,7 +223,7 @@ public final class Compaction {
                 end,
                 input.transactions(),
                 hasher,
-                keepsTombstones ? Long.MIN_VALUE : input.nowMs(),
+                keepsTombstones ? Long.MIN_VALUE : input.passedHorizonMs(),
                 input.deleteHorizonMs()));
         List<Source> concerned = input.sources().stream()
                 .filter(source -> source.view().baseOffset() < end)

@@ -48,7 +48,8 @@ final class CompactionProgressTracker {
                         Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
                         cleanup.compaction(),
                         nowMs)
-                .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
+                .orOnceTombstonesMayGo(
+                        nextHorizonMs, cleanup.compaction().restoreHold().passedHorizonMs(nowMs)));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
@@ -31,7 +32,10 @@ final class CompactionGrowthTest {
     private static final LogConfig OLD_INTERNAL = LogConfig.DEFAULTS.withSegmentBytes(100 << 20);
 
     private static final LogConfig COORDINATOR = OLD_INTERNAL.withCleanup(new CleanupConfig(
-            false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0.5, 0, Long.MAX_VALUE, TOMBSTONE_MS, true)));
+            false,
+            true,
+            RetentionConfig.DEFAULTS,
+            new CompactionConfig(0.5, 0, Long.MAX_VALUE, TOMBSTONE_MS, true, RestoreHoldConfig.NONE)));
 
     private final FaultyFileStore store = new FaultyFileStore();
     private LogHarness harness;

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -28,13 +29,14 @@ import java.util.TreeSet;
  * mirrored. Until a partition's start offset is first copied, the local queue starts at the partition's first record.
  * So a failover can redeliver records, but skips none. Does no I/O.
  *
- * @param starts the start offset of each partition; {@link #UNKNOWN} keeps the local start offset, if the queue already
+ * @param starts the unfinished records of each partition; {@link #UNKNOWN} keeps the local state, if the queue already
  *     has one
  * @param notes messages that explain what is not copied
  */
 public record MirroredQueueSyncPlan(
-        SortedMap<String, String> settings, SortedMap<PartitionId, Long> starts, List<String> notes) {
-    public static final long UNKNOWN = -1;
+        SortedMap<String, String> settings, SortedMap<PartitionId, UnfinishedQueueRecords> starts, List<String> notes) {
+    public static final UnfinishedQueueRecords UNKNOWN = UnfinishedQueueRecords.allFrom(-1);
+    private static final UnfinishedQueueRecords ALL = UnfinishedQueueRecords.allFrom(0);
 
     /** The queues that read mirrored partitions, by name. */
     public static SortedMap<String, MirroredQueueSyncPlan> all(
@@ -42,7 +44,7 @@ public record MirroredQueueSyncPlan(
         Optional<Snapshot> reached = barrier.reached(copies);
         Map<TopicPartition, Long> safeEnds = reached.map(copies::endsFor).orElse(Map.of());
         // The results of finished jobs may have been in the topic that was deleted here.
-        long otherwise = barrier.overtaken(copies).isPresent() ? 0 : UNKNOWN;
+        UnfinishedQueueRecords otherwise = barrier.overtaken(copies).isPresent() ? ALL : UNKNOWN;
         SortedMap<String, MirroredQueueSyncPlan> all = new TreeMap<>();
         barrier.waiting()
                 .or(() -> reached)
@@ -55,9 +57,10 @@ public record MirroredQueueSyncPlan(
                                 .orElse(Map.of());
                         MirroredQueueSyncPlan copy = withoutStarts(image, name, queue.settings());
                         for (TopicPartition partition : queue.offsets().keySet()) {
-                            long start = safe.containsKey(partition) && safeEnds.containsKey(partition)
-                                    ? Math.min(safe.get(partition).offset(), safeEnds.get(partition))
-                                    : otherwise;
+                            UnfinishedQueueRecords start =
+                                    safe.containsKey(partition) && safeEnds.containsKey(partition)
+                                            ? safe.get(partition).unfinished().upTo(safeEnds.get(partition))
+                                            : otherwise;
                             mirrored(image, partition)
                                     .filter(id -> newest.ends().containsKey(partition))
                                     .ifPresent(id -> copy.starts.put(id, start));
@@ -129,12 +132,12 @@ public record MirroredQueueSyncPlan(
     }
 
     /** The resets that are needed, given the queue's starts here. A start also goes back, as after a redrive. */
-    public SortedMap<PartitionId, Long> resets(Map<PartitionId, Long> here) {
-        SortedMap<PartitionId, Long> resets = new TreeMap<>();
+    public SortedMap<PartitionId, UnfinishedQueueRecords> resets(Map<PartitionId, UnfinishedQueueRecords> here) {
+        SortedMap<PartitionId, UnfinishedQueueRecords> resets = new TreeMap<>();
         here.forEach((partition, present) -> {
-            long wanted = starts.get(partition);
-            if (present < 0 || (wanted >= 0 && wanted != present)) {
-                resets.put(partition, Math.max(0, wanted));
+            UnfinishedQueueRecords wanted = starts.get(partition);
+            if (present.startOffset() < 0 || (wanted.startOffset() >= 0 && !wanted.equals(present))) {
+                resets.put(partition, wanted.from(0));
             }
         });
         return resets;

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
@@ -46,8 +47,16 @@ public interface SourceClusterClient extends AutoCloseable {
      */
     record Settings(Map<String, String> values, Set<String> defaults, String refusal) {}
 
-    /** A committed offset. */
-    record Position(long offset, String metadata) {}
+    /** A committed offset. For a queue of a Lograft source, it also tells which later records are finished. */
+    record Position(UnfinishedQueueRecords unfinished, String metadata) {
+        public Position(long offset, String metadata) {
+            this(UnfinishedQueueRecords.allFrom(offset), metadata);
+        }
+
+        public long offset() {
+            return unfinished.startOffset();
+        }
+    }
 
     /**
      * A group.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -25,20 +26,20 @@ final class MirroredQueueSyncPlanTest {
     void aQueueBeginsAtTheFirstRecordUntilItsResultsAreCopied() {
         read(10, Map.of());
 
-        assertThat(copy(9).resets(Map.of(jobs, -1L))).isEqualTo(Map.of(jobs, 0L));
-        assertThat(copy(9).resets(Map.of(jobs, 4L))).as("an earlier copy").isEmpty();
-        assertThat(copy(10).resets(Map.of(jobs, 0L))).isEqualTo(Map.of(jobs, 10L));
-        assertThat(copy(10).resets(Map.of(jobs, 10L))).isEmpty();
+        assertThat(copy(9).resets(at(-1))).isEqualTo(at(0));
+        assertThat(copy(9).resets(at(4))).as("an earlier copy").isEmpty();
+        assertThat(copy(10).resets(at(0))).isEqualTo(at(10));
+        assertThat(copy(10).resets(at(10))).isEmpty();
     }
 
     @Test
     void aQueueGoesBackWithItsSourceAndWithItsResults() {
         read(10, Map.of());
-        assertThat(copy(10).resets(Map.of(jobs, 15L))).isEqualTo(Map.of(jobs, 10L));
+        assertThat(copy(10).resets(at(15))).isEqualTo(at(10));
 
         read(20, Map.of());
-        assertThat(copy(19).starts()).isEqualTo(Map.of(jobs, 10L));
-        assertThat(copy(3).resets(Map.of(jobs, 10L))).isEqualTo(Map.of(jobs, 0L));
+        assertThat(copy(19).starts()).isEqualTo(at(10));
+        assertThat(copy(3).resets(at(10))).isEqualTo(at(0));
     }
 
     @Test
@@ -57,13 +58,37 @@ final class MirroredQueueSyncPlanTest {
                 .hasMessageContaining("that this mirror does not copy");
     }
 
+    @Test
+    void theJobsThatAreFinishedBehindADelayedOneStayFinishedOnceTheirResultsAreCopied() {
+        UnfinishedQueueRecords delayed =
+                UnfinishedQueueRecords.of(List.of(new UnfinishedQueueRecords.Entry(3, 0, 99)), 50, 1);
+        read(delayed, Map.of());
+
+        assertThat(copy(49).resets(at(3))).isEmpty();
+        assertThat(copy(50).resets(at(3))).isEqualTo(Map.of(jobs, delayed));
+        assertThat(copy(50).resets(Map.of(jobs, delayed))).isEmpty();
+
+        read(3, Map.of());
+        assertThat(copy(50).resets(Map.of(jobs, delayed)))
+                .as("after a reset at the source")
+                .isEqualTo(at(3));
+    }
+
+    private Map<PartitionId, UnfinishedQueueRecords> at(long offset) {
+        return Map.of(jobs, UnfinishedQueueRecords.allFrom(offset));
+    }
+
     private void read(long finished, Map<String, String> settings) {
+        read(UnfinishedQueueRecords.allFrom(finished), settings);
+    }
+
+    private void read(UnfinishedQueueRecords unfinished, Map<String, String> settings) {
         GroupState queue = new GroupState(
-                true, Map.of(JOBS, new SourceClusterClient.Position(finished, "")), GroupState.Kind.QUEUE, settings);
+                true, Map.of(JOBS, new SourceClusterClient.Position(unfinished, "")), GroupState.Kind.QUEUE, settings);
         barrier.add(new MirrorOffsetBarrier.Snapshot(
                 0,
                 new TreeMap<>(Map.of("mail", queue)),
-                new TreeMap<>(Map.of(JOBS, 100L, RESULTS, finished)),
+                new TreeMap<>(Map.of(JOBS, 100L, RESULTS, unfinished.next())),
                 Map.of()));
     }
 

@@ -60,7 +60,7 @@ final class RemoteGarbageCollector {
     /** Discards what a committed manifest no longer references of the entries before it, and of its own change. */
     void committed(List<RemoteObject> before, RemoteLogEffect.StoreManifest next, long nowMs) {
         Set<String> kept = new HashSet<>(Set.of(next.key()));
-        next.manifest().entries().forEach(entry -> kept.add(entry.key()));
+        next.manifest().referencedEntries().forEach(entry -> kept.add(entry.key()));
         next.pages().forEach(page -> page.entries().forEach(entry -> kept.add(entry.key())));
         List<RemoteObject> former = new ArrayList<>(before);
         unfolded.ifPresent(opened -> {

@@ -8,6 +8,7 @@ import io.lograft.broker.remote.RemoteUploadPhase.Committing;
 import io.lograft.broker.remote.RemoteUploadPhase.Idle;
 import io.lograft.broker.remote.RemoteUploadPhase.ManifestLost;
 import io.lograft.broker.remote.RemoteUploadPhase.Storing;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
@@ -52,6 +53,7 @@ public final class RemoteLogStateMachine {
     private final RemoteSweeper sweeper;
     private final LostPageTracker lostPages;
     private final OverdueObjectTracker overdueObjects = new OverdueObjectTracker();
+    private final RestoreHoldPolicy restoreHold = new RestoreHoldPolicy();
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
 
     /** A search for the objects of a lost manifest opens many of them, so it is repeated seldom. */
@@ -98,6 +100,9 @@ public final class RemoteLogStateMachine {
             applyPointer(tick.pointer(), nowMs);
             overdueObjects.configure(tick.log().cleanup());
             RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits, overdueObjects.expiredBelow());
+            OptionalLong awaitedStart = policy.startAwaitingStore();
+            restoreHold.observe(awaitedStart, pointer.extent(), nowMs);
+            requestUploadBelow(Math.min(awaitedStart.orElse(0), tick.log().stableOffset()));
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
             if (inFlight instanceof InFlight.Nothing) {
@@ -108,10 +113,10 @@ public final class RemoteLogStateMachine {
                 });
             }
             if (!needsManifest() && !(phase instanceof ManifestLost)) {
-                sweeper.begin(pointer, entries(), nowMs).ifPresent(effects::add);
+                sweeper.begin(pointer, referencedEntries(), nowMs).ifPresent(effects::add);
             }
         } else if (event instanceof RemoteLogEvent.SweepResult result) {
-            sweeper.on(result, pointer, entries(), nowMs).ifPresent(effects::add);
+            sweeper.on(result, pointer, referencedEntries(), nowMs).ifPresent(effects::add);
         } else {
             if (inFlight instanceof InFlight.Awaiting(RemoteLogEffect effect)) {
                 onResult(effect, event, nowMs);
@@ -181,16 +186,24 @@ public final class RemoteLogStateMachine {
             sweeps.requestAll();
             lostPages.forget();
         }
-        next.ifPresent(stored -> collector.committed(entries(), stored, nowMs));
+        next.ifPresent(stored -> collector.committed(referencedEntries(), stored, nowMs));
     }
 
     /** Returns the number of entries of the manifest that is in memory. */
     public int manifestEntryCount() {
-        return entries().size();
+        return referencedEntries().size();
     }
 
     private List<RemoteObject> entries() {
         return manifest.map(RemoteManifest::entries).orElse(List.of());
+    }
+
+    private List<RemoteObject> referencedEntries() {
+        return manifest.map(RemoteManifest::referencedEntries).orElse(List.of());
+    }
+
+    private HeldObjects held() {
+        return manifest.map(RemoteManifest::held).orElse(HeldObjects.NONE);
     }
 
     // ---- decisions
@@ -229,7 +242,9 @@ public final class RemoteLogStateMachine {
             abandon();
             return Optional.empty();
         }
-        OptionalLong start = hasFailed ? policy.startBeyondAllObjects() : OptionalLong.empty();
+        OptionalLong start = hasFailed && !restoreHold.delaysStart(policy.tick().log())
+                ? policy.startBeyondAllObjects()
+                : OptionalLong.empty();
         hasFailed = false;
         if (start.isPresent()) {
             return Optional.of(dropAllObjects(RemoteExtent.emptyAt(start.getAsLong())));
@@ -261,15 +276,14 @@ public final class RemoteLogStateMachine {
 
     private Optional<RemoteLogEffect> begin(RemoteUploadPolicy policy, long nowMs) {
         LogSnapshotForUpload log = policy.tick().log();
-        RemoteManifestBuilder present = pointer.extent().hasRecords()
-                ? new RemoteManifestBuilder(manifest.orElseThrow())
-                : emptyBuilder(policy);
+        RemoteManifestBuilder present = presentBuilder(policy);
         // A start that was committed without the store has to reach the bucket too, for a restore.
         boolean isBucketOutdated = manifest.map(
                         stored -> !stored.topic().equals(policy.tick().topic()))
                 .orElse(pointer.extent().startOffset() > 0);
         if (isBucketOutdated
-                || policy.startOffset(present) > present.startOffset()
+                || isStartDue(present, policy)
+                || !restoreHold.stillHeld(present, policy.tick()).equals(held())
                 || isFoldDue(present, policy, nowMs)) {
             return Optional.of(propose(present, policy));
         }
@@ -297,6 +311,31 @@ public final class RemoteLogStateMachine {
     }
 
     /**
+     * Without records, a manifest is continued only for its held objects, and only if the local log can follow them.
+     */
+    private RemoteManifestBuilder presentBuilder(RemoteUploadPolicy policy) {
+        if (!pointer.extent().hasRecords() && held().isEmpty()) {
+            return emptyBuilder(policy);
+        }
+        RemoteManifestBuilder present = new RemoteManifestBuilder(manifest.orElseThrow());
+        LogSnapshotForUpload log = policy.tick().log();
+        boolean isContinued = pointer.extent().hasRecords()
+                || (present.isBackup() == policy.wantsBackup()
+                        && log.startOffset() <= present.endOffset()
+                        && !present.mayMissTombstone(present.endOffset(), log));
+        return isContinued ? present : emptyBuilder(policy);
+    }
+
+    /** A start that waits for an upload moves with that upload's manifest, and needs none of its own before. */
+    private boolean isStartDue(RemoteManifestBuilder present, RemoteUploadPolicy policy) {
+        LogSnapshotForUpload log = policy.tick().log();
+        long wanted = policy.startOffset(present);
+        long allowed = restoreHold.allowedStart(present, wanted, log);
+        boolean followsUpload = allowed < wanted && overdueOffset > allowed && log.stableOffset() > allowed;
+        return allowed > present.startOffset() && !followsUpload;
+    }
+
+    /**
      * Each change folds its manifest, but a quiet partition may have inherited one that is not folded. After an upgrade
      * that is true of all partitions at once, so each waits for a random time, and uploads do not queue behind them.
      */
@@ -315,7 +354,7 @@ public final class RemoteLogStateMachine {
     }
 
     private Optional<RemoteLogEffect> eraseOverdue(RemoteObject first, RemoteUploadPolicy policy, long nowMs) {
-        long start = pointer.extent().startOffset();
+        long start = held().firstOffset(pointer.extent().startOffset());
         return overdueObjects.isTrimDue(first, start)
                 ? Optional.of(new RemoteLogEffect.Trim(
                         collector.reserve(keys.trimmedKey(start, random.getAsLong())), first, start))
@@ -379,7 +418,7 @@ public final class RemoteLogStateMachine {
     }
 
     private RemoteLogEffect propose(RemoteManifestBuilder next, RemoteUploadPolicy policy) {
-        next.startAt(policy.startOffset(next));
+        restoreHold.advanceStart(next, policy.startOffset(next), policy.tick());
         List<RemoteLogEffect.StoreManifest.Page> pages = next.fold(
                 limits.pageEntries(),
                 policy.pageLevelMax(),

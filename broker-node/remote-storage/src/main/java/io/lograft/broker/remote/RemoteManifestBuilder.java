@@ -3,6 +3,7 @@ package io.lograft.broker.remote;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.RemoteLogEffect.StoreManifest.Page;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.MetadataRecord;
@@ -15,6 +16,8 @@ import java.util.stream.IntStream;
 
 /** Builds a partition's next manifest, the list of its objects in remote storage. */
 final class RemoteManifestBuilder {
+    private static final int HELD_PAGE_ENTRIES_MIN = 8;
+
     /** The entries from one index to below another. */
     private record Span(int from, int to) {}
 
@@ -25,6 +28,7 @@ final class RemoteManifestBuilder {
     private long startOffset;
     private long endOffset;
     private long uploadedMs;
+    private HeldObjects held = HeldObjects.NONE;
 
     /** Starts a manifest without objects. */
     RemoteManifestBuilder(boolean isBackup, long startOffset, long tombstonesNeededFrom) {
@@ -36,6 +40,7 @@ final class RemoteManifestBuilder {
 
     RemoteManifestBuilder(RemoteManifest present) {
         this(present.extent(), present.tombstonesNeededFrom(), present.entries());
+        held = present.held();
     }
 
     RemoteManifestBuilder(RemoteExtent extent, long tombstonesNeededFrom, List<RemoteObject> entries) {
@@ -87,19 +92,33 @@ final class RemoteManifestBuilder {
         }
     }
 
-    /** Raises the start, and the end with it if that is lower. */
+    HeldObjects held() {
+        return held;
+    }
+
+    void hold(HeldObjects next) {
+        held = next;
+    }
+
+    /** Raises the start, and the end with it if that is lower. Held records cannot stay before such a gap. */
     void startAt(long offset) {
         startOffset = Math.max(startOffset, offset);
+        held = offset > endOffset
+                ? HeldObjects.NONE
+                : held.withPassed(entries.stream()
+                        .takeWhile(entry -> entry.nextOffset() <= startOffset)
+                        .toList());
         endOffset = Math.max(endOffset, offset);
         entries.removeIf(entry -> entry.nextOffset() <= startOffset);
-        while (!epochs.isEmpty() && (epochs.size() > 1 ? epochs.get(1).startOffset() : endOffset) <= startOffset) {
+        while (!epochs.isEmpty()
+                && (epochs.size() > 1 ? epochs.get(1).startOffset() : endOffset) <= held.firstOffset(startOffset)) {
             epochs.removeFirst();
         }
     }
 
-    /** Replaces the first object with a copy that begins at the start offset. */
+    /** Replaces the first object with a copy that begins at the first offset that is kept. */
     void replaceFirst(RemoteObject trimmed) {
-        Check.equal(trimmed.baseOffset(), startOffset, "the base offset of a trimmed object");
+        Check.equal(trimmed.baseOffset(), held.firstOffset(startOffset), "the base offset of a trimmed object");
         Check.equal(trimmed.nextOffset(), entries.getFirst().nextOffset(), "the end offset of a trimmed object");
         entries.set(0, trimmed);
     }
@@ -124,7 +143,7 @@ final class RemoteManifestBuilder {
      * @param levelMax the highest {@link RemoteObject#level} that a new page may have
      */
     List<Page> fold(int pageEntries, int levelMax, Function<RemoteObject, String> keyOfPage) {
-        List<Page> pages = new ArrayList<>();
+        List<Page> pages = foldHeld(pageEntries, keyOfPage);
         for (int level = 0; level < levelMax && hasLevel(level); level++) {
             for (Span span : foldable(level, pageEntries).reversed()) {
                 List<RemoteObject> folded = entries.subList(span.from(), span.to());
@@ -134,6 +153,32 @@ final class RemoteManifestBuilder {
                 pages.add(page);
             }
         }
+        return pages;
+    }
+
+    /**
+     * Moves the held objects of each mark to pages, unless they are few. A page is deleted as a whole, so it never has
+     * those of two marks. The last object stays, as it may end a restored manifest.
+     */
+    private List<Page> foldHeld(int pageEntries, Function<RemoteObject, String> keyOfPage) {
+        List<Page> pages = new ArrayList<>();
+        List<RemoteObject> folded = new ArrayList<>();
+        int runLength = 0;
+        for (RemoteObject entry : held.entries()) {
+            if (runLength == pageEntries || (runLength > 0 && !held.haveOneMark(folded.getLast(), entry))) {
+                if (runLength >= Math.min(pageEntries, HELD_PAGE_ENTRIES_MIN)) {
+                    List<RemoteObject> run = folded.subList(folded.size() - runLength, folded.size());
+                    Page page = new Page(keyOfPage.apply(run.getFirst()), List.copyOf(run));
+                    run.clear();
+                    folded.add(RemoteObject.page(page.key(), page.entries()));
+                    pages.add(page);
+                }
+                runLength = 0;
+            }
+            folded.add(entry);
+            runLength = entry.isPage() ? 0 : runLength + 1;
+        }
+        held = held.withEntries(folded);
         return pages;
     }
 
@@ -184,6 +229,7 @@ final class RemoteManifestBuilder {
                 entries.stream().mapToLong(RemoteObject::maxTimestampMs).max().orElse(-1),
                 uploadedMs,
                 epochs.subList(Math.max(0, epochs.size() - RemoteExtent.EPOCHS_MAX), epochs.size()));
-        return new RemoteManifest(present.id(), present.generation() + 1, topic, extent, tombstonesNeededFrom, entries);
+        return new RemoteManifest(
+                present.id(), present.generation() + 1, topic, extent, tombstonesNeededFrom, entries, held);
     }
 }

@@ -71,6 +71,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
      * Returns true if the whole log should be uploaded again, replacing its current remote objects. That keeps the
      * backup of a compacted log within twice the log's size, and removes values whose tombstones were never uploaded. A
      * backup restored from another cluster is also replaced, because that cluster may delete the objects at any time.
+     * A rewrite would lose the records that are held for a restore point, so it waits for that point if it can.
      */
     boolean isRewriteDue(RemoteManifestBuilder present, boolean wouldAppend, String ownPrefix) {
         boolean isPossible = copies()
@@ -82,15 +83,18 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
                 && present.entries().stream().anyMatch(entry -> !entry.key().startsWith(ownPrefix));
         return isPossible
                 && (extent().isBackup() != wantsBackup()
-                        || isBloated
-                        || isBorrowed
+                        || ((isBloated || isBorrowed) && present.held().isEmpty())
                         || (wouldAppend && present.mayMissTombstone(extent().endOffset(), log())));
     }
 
     /** Where the partition is to start. A backup follows its local log, which has its own retention. */
     long startOffset(RemoteManifestBuilder builder) {
         if (builder.isBackup()) {
-            return Math.max(log().startOffset(), Math.min(overdueBelow, log().heldFrom()));
+            return Math.max(
+                    log().startOffset(),
+                    Math.min(
+                            overdueBelow,
+                            Math.min(log().heldFrom(), log().restorePoint().unreadFrom())));
         }
         return Math.max(
                 log().wantedStartOffset(),
@@ -109,7 +113,9 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
                 && (copies() || tick.pointer().hasManifest());
     }
 
-    /** Where retention would have a tier start if nothing held it. Without {@code entries}, all objects count as one. */
+    /**
+     * Where retention would have a tier start if no queue held it. Without {@code entries}, all objects count as one.
+     */
     long expiredBelow(List<RemoteObject> entries) {
         return retainedFrom(entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), Long.MAX_VALUE);
     }
@@ -145,12 +151,24 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
         return isBeyond ? OptionalLong.of(start) : OptionalLong.empty();
     }
 
+    /** Returns the start that a deletion wants, if it takes all that is uploaded and a restore point may need that. */
+    OptionalLong startAwaitingStore() {
+        if (log().restoreHoldMs() == 0) {
+            return OptionalLong.empty();
+        }
+        OptionalLong expired = startBeyondAllObjects();
+        return log().wantedStartOffset() > Math.max(extent().endOffset(), log().startOffset())
+                ? OptionalLong.of(Math.max(log().wantedStartOffset(), expired.orElse(0)))
+                : expired;
+    }
+
     private long retainedFrom(List<SegmentRetentionInfo> objects, long end, long heldFrom) {
         if (!log().cleanup().deletes()) {
             return 0;
         }
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(tick.wallMs()) : OptionalLong.empty();
-        long limit = Math.min(log().highWatermark(), heldFrom);
+        long limit = Math.min(
+                log().highWatermark(), Math.min(heldFrom, log().restorePoint().unreadFrom()));
         return Math.max(
                 RetentionPolicy.logStart(wholeLog(objects, end), log().cleanup().retention(), limit, wallMs),
                 Math.min(overdueBelow, limit));

@@ -9,6 +9,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.remote.format.RemoteManifest;
@@ -64,7 +65,9 @@ final class RemoteLogStateMachineTest {
                 true,
                 Long.MAX_VALUE,
                 AppendTimes.NONE,
-                LogConfig.DEFAULTS.rollAgeMs());
+                LogConfig.DEFAULTS.rollAgeMs(),
+                0,
+                RestorePointNeeds.ALL.withoutUnread());
         List<RemoteLogEffect> effects = new ArrayList<>();
         leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false, true), 0, effects);
         return effects;
@@ -87,7 +90,9 @@ final class RemoteLogStateMachineTest {
                     true,
                     heldFrom,
                     AppendTimes.NONE,
-                    LogConfig.DEFAULTS.rollAgeMs());
+                    LogConfig.DEFAULTS.rollAgeMs(),
+                    0,
+                    RestorePointNeeds.ALL.withoutUnread());
             List<RemoteLogEffect> effects = new ArrayList<>();
             leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false, true), 0, effects);
 

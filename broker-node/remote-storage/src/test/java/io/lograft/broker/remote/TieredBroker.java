@@ -17,11 +17,13 @@ import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
@@ -450,10 +452,26 @@ public final class TieredBroker implements Clock {
     public void apply(List<MetadataRecord> records) {
         image = image.apply(image.index() + 1, records);
         image.hostedTopic(ORDERS.topic()).ifPresent(topic -> {
+            // Most tests write no restore points, so deletions wait for those only in a topic that asks for it.
+            RestoreHoldConfig hold = topic.configs().containsKey("remote.restore.hold.ms")
+                    ? RestoreHoldConfig.of(topic.configs(), topic.growth().resumedMs())
+                    : RestoreHoldConfig.NONE;
+            CompactionConfig rules = cleanup.compaction();
+            CleanupConfig held = new CleanupConfig(
+                    cleanup.deletes(),
+                    cleanup.compacts(),
+                    cleanup.retention(),
+                    new CompactionConfig(
+                            rules.dirtyRatioMin(),
+                            rules.lagMinMs(),
+                            rules.lagMaxMs(),
+                            rules.tombstoneMs(),
+                            false,
+                            hold));
             DesiredReplicaState spec = new DesiredReplicaState(
                     ORDERS,
                     new TopicPartition("orders", 0),
-                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(cleanup),
+                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(held),
                     ProduceRules.of(1 << 20)
                             .withWriteBan(image.mirrors()
                                     .readOnlyLink(topic.id())
@@ -470,7 +488,7 @@ public final class TieredBroker implements Clock {
                             -1),
                     DesiredReplicaState.Joining.NONE,
                     false,
-                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()), pointer()),
+                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()), pointer(), hold),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });
@@ -640,11 +658,14 @@ public final class TieredBroker implements Clock {
     public void assertSwept() {
         pass(90_000);
         Set<String> named = new TreeSet<>(Set.of(pointer().manifestKey()));
-        manifest().entries().forEach(entry -> named.add(entry.key()));
+        manifest().referencedEntries().forEach(entry -> named.add(entry.key()));
         downloads().pagesOfPages(pointer().manifestKey()).join().forEach(page -> named.add(page.key()));
-        List<RemoteObject> objects = objects();
+        List<RemoteObject> objects =
+                downloads().objects(manifest().referencedEntries()).join();
         objects.forEach(object -> named.add(object.key()));
-        assertThat(store.objects.keySet()).containsExactlyElementsOf(named);
+        assertThat(store.objects.keySet())
+                .filteredOn(key -> !key.startsWith(BackupObjectKeys.ofCluster(image.clusterId())))
+                .containsExactlyElementsOf(named);
         for (int i = 1; i < objects.size(); i++) {
             assertThat(objects.get(i).baseOffset()).isEqualTo(objects.get(i - 1).nextOffset());
         }

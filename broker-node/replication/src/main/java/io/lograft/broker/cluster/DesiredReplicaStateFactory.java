@@ -3,6 +3,7 @@ package io.lograft.broker.cluster;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
@@ -10,6 +11,7 @@ import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TopicReadOnlyReason;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.DynamicSettings;
@@ -59,6 +61,9 @@ final class DesiredReplicaStateFactory {
                 partition.lastUncleanEpoch(),
                 topic.growth().renamedEpochOf(partition.partition()));
         SortedMap<String, String> settings = DynamicSettings.effective(image, topic, self);
+        RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)
+                ? RestoreHoldConfig.of(settings, topic.growth().resumedMs())
+                : RestoreHoldConfig.NONE;
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
         if (topic.isSealed()
                 || link.flatMap(found -> image.mirrors().named(found.mirror()))
@@ -68,7 +73,7 @@ final class DesiredReplicaStateFactory {
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
-        LogConfig log = logConfig(defaults.log(), settings, topic.internalTopic());
+        LogConfig log = logConfig(defaults.log(), settings, topic.internalTopic(), restoreHold);
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
@@ -82,7 +87,8 @@ final class DesiredReplicaStateFactory {
                 topic.internal(),
                 RemoteLogConfigAndRange.of(
                         defaults.tier().with(settings),
-                        image.remote().log(new PartitionId(topic.id(), partition.partition()))),
+                        image.remote().log(new PartitionId(topic.id(), partition.partition())),
+                        restoreHold),
                 topic.growth().gapsOf(partition.partition()));
     }
 
@@ -121,7 +127,11 @@ final class DesiredReplicaStateFactory {
     }
 
     /** Applies a topic's overrides to the broker's log settings. The quorum has already validated the values. */
-    static LogConfig logConfig(LogConfig broker, Map<String, String> topic, Optional<InternalTopic> internal) {
+    static LogConfig logConfig(
+            LogConfig broker,
+            Map<String, String> topic,
+            Optional<InternalTopic> internal,
+            RestoreHoldConfig restoreHold) {
         // Schemas are rarely replaced, so their log is little more than their live state.
         boolean isOfCoordinator =
                 internal.filter(kind -> kind != InternalTopic.SCHEMAS).isPresent();
@@ -139,10 +149,11 @@ final class DesiredReplicaStateFactory {
                         .ofTopic(topic)
                         .map(LogConfig.Timestamps::of)
                         .orElse(broker.timestamps()),
-                cleanup(broker.cleanup(), topic, isOfCoordinator));
+                cleanup(broker.cleanup(), topic, isOfCoordinator, restoreHold));
     }
 
-    private static CleanupConfig cleanup(CleanupConfig broker, Map<String, String> topic, boolean isOfCoordinator) {
+    private static CleanupConfig cleanup(
+            CleanupConfig broker, Map<String, String> topic, boolean isOfCoordinator, RestoreHoldConfig restoreHold) {
         Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(topic);
         RetentionConfig retention = new RetentionConfig(
                 RetentionSettingTable.RETENTION_MS
@@ -157,7 +168,8 @@ final class DesiredReplicaStateFactory {
                 RetentionSettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
                 RetentionSettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
                 RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()),
-                isOfCoordinator);
+                isOfCoordinator,
+                restoreHold);
         return new CleanupConfig(
                 policy.map(words -> words.contains(RetentionSettingTable.DELETE))
                         .orElse(broker.deletes()),

@@ -83,7 +83,7 @@ public final class ReplicaMetadataApplier implements MetadataImageListener {
             case MetadataRecord.DeletedTopicRecord deleted -> true;
             case MetadataRecord.OriginRecord origin -> true;
             case MetadataRecord.RemoveDeletedTopicRecord removed -> true;
-            case MetadataRecord.ClusterRecord cluster -> true;
+            case MetadataRecord.ClusterRecord cluster -> false;
             case MetadataRecord.ProducerIdsRecord ids -> true;
             case MetadataRecord.BrokerRecord broker -> false;
             case MetadataRecord.RemoveBrokerRecord removed -> true;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.metadata.command.DirectoryId;
@@ -27,7 +28,7 @@ class DesiredReplicaStateFactoryTest {
 
     @Test
     void aTopicThatSaysNothingFollowsTheBroker() {
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, Map.of(), Optional.empty()))
+        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, Map.of(), Optional.empty(), RestoreHoldConfig.NONE))
                 .isEqualTo(BROKER);
     }
 
@@ -41,7 +42,7 @@ class DesiredReplicaStateFactoryTest {
                 "min.compaction.lag.ms", "8",
                 "max.compaction.lag.ms", "9",
                 "delete.retention.ms", "10");
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty())
+        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
                         .cleanup())
                 .isEqualTo(new CleanupConfig(
                         true, true, new RetentionConfig(-1, 77), new CompactionConfig(0.25, 8, 9, 10)));
@@ -50,7 +51,7 @@ class DesiredReplicaStateFactoryTest {
     @Test
     void aCompactedTopicIsNotDeletedFrom() {
         CleanupConfig cleanup = DesiredReplicaStateFactory.logConfig(
-                        BROKER, Map.of("cleanup.policy", "compact"), Optional.empty())
+                        BROKER, Map.of("cleanup.policy", "compact"), Optional.empty(), RestoreHoldConfig.NONE)
                 .cleanup();
         assertThat(cleanup.compacts()).isTrue();
         assertThat(cleanup.deletes()).isFalse();
@@ -60,11 +61,11 @@ class DesiredReplicaStateFactoryTest {
     void aCoordinatorsTopicRollsEarlyWhateverSizeItWasCreatedWith() {
         Map<String, String> topic = Map.of("cleanup.policy", "compact", "segment.bytes", "104857600");
         for (InternalTopic kind : List.of(InternalTopic.OFFSETS, InternalTopic.TRANSACTIONS, InternalTopic.QUEUES)) {
-            assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.of(kind))
+            assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.of(kind), RestoreHoldConfig.NONE)
                             .rollBytes(0))
                     .isEqualTo(512 << 10);
         }
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty())
+        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
                         .rollBytes(0))
                 .isEqualTo(100 << 20);
     }

@@ -3,7 +3,6 @@ package io.lograft.broker.queue.partition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 
 /** The decoded content of one page of a queue's persisted state, for tools that display it. */
 public record DecodedQueueStatePage(List<StoredRecord> records, List<StoredKey> keysBehind) {
@@ -16,15 +15,6 @@ public record DecodedQueueStatePage(List<StoredRecord> records, List<StoredKey> 
 
     /** A key's backlog in the log. {@code isCut} is true if retention may have deleted some of it. */
     public record StoredKey(long fromOffset, long keyHash, long count, boolean isCut) {}
-
-    /** Returns the lowest offset in this page that may be unfinished. */
-    public long firstOffset() {
-        return LongStream.concat(
-                        records.stream().mapToLong(StoredRecord::offset),
-                        keysBehind.stream().mapToLong(StoredKey::fromOffset))
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
 
     /** Decodes a page. Throws as {@link QueueStateHeader#decode} does. */
     public static DecodedQueueStatePage decode(long number, ByteBuffer bytes) {

@@ -19,6 +19,7 @@ import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -450,8 +451,11 @@ public final class QueuePartitionStateMachine {
         List<QueueRecordDiagnosis> blockingRecords = command instanceof QueuePartitionAdminOperation.Explain
                 ? statusReporter.blockingRecords(isSelected, time)
                 : List.of();
-        return new QueueAdminResult(
-                ErrorCode.NONE, "", status(shellBlockedReason, time), blockingRecords, changedCount);
+        QueuePartitionStatus status = status(shellBlockedReason, time);
+        UnfinishedQueueRecords left = command instanceof QueuePartitionAdminOperation.ListUnfinished
+                ? statusReporter.unfinishedRecords(UnfinishedQueueRecords.MIRRORED_ENTRIES_MAX)
+                : UnfinishedQueueRecords.allFrom(status.startOffset());
+        return new QueueAdminResult(ErrorCode.NONE, "", status, blockingRecords, changedCount, left);
     }
 
     private long endPauses(Predicate<OpenQueueRecord> isSelected) {

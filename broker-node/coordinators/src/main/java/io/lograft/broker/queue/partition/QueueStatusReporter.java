@@ -3,8 +3,10 @@ package io.lograft.broker.queue.partition;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueRecordDiagnosis;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.record.DecodedRecord;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -64,8 +66,23 @@ final class QueueStatusReporter {
 
     long startOffset() {
         OpenQueueRecord first = unfinished.records().from(0);
+        return Math.min(first == null ? scan.next : first.offset, openOrFinishedBelow());
+    }
+
+    /** The records of a key that is behind are only counted, so any record from there on may be one of them. */
+    private long openOrFinishedBelow() {
         QueueKeyBacklog behind = unfinished.lanes().furthestBehind();
-        return Math.min(first == null ? scan.next : first.offset, behind == null ? scan.next : behind.searchFrom);
+        return behind == null ? scan.next : behind.searchFrom;
+    }
+
+    UnfinishedQueueRecords unfinishedRecords(int entriesMax) {
+        List<UnfinishedQueueRecords.Entry> entries = new ArrayList<>();
+        for (OpenQueueRecord record = unfinished.records().from(0);
+                record != null && entries.size() <= entriesMax;
+                record = unfinished.records().from(record.offset + 1)) {
+            entries.add(UnfinishedQueueRecords.Entry.of(record.offset, record.keyHash, record.attempts, record.dueMs));
+        }
+        return UnfinishedQueueRecords.of(entries, openOrFinishedBelow(), entriesMax);
     }
 
     /** A delayed record is as old as its due time, and any other as its batch. */

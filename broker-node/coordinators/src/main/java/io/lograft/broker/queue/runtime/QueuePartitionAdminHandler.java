@@ -5,9 +5,12 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.partition.QueueStateHeader;
+import io.lograft.broker.queue.partition.UnfinishedQueueRecordPages;
 import io.lograft.broker.queue.service.DeadLetterTopicConfigRules;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -72,10 +75,10 @@ final class QueuePartitionAdminHandler {
                         "one command redrives " + QueuePartitionAdminOperation.Redrive.OFFSETS_MAX
                                 + " records at most"));
             case QueuePartitionAdminOperation.Reset reset ->
-                queue.find(partition, this::refused).ifPresent(term -> reset(term, reset.offset()));
+                queue.find(partition, this::refused).ifPresent(term -> reset(term, reset.unfinished()));
             case QueuePartitionAdminOperation.Delete delete ->
                 queue.find(partition, this::refused)
-                        .ifPresent(term -> replace(term, ByteString.EMPTY, QueuePartitionStatus.NOT_STARTED));
+                        .ifPresent(term -> replace(term, QueueReset.newBuilder(), QueuePartitionStatus.NOT_STARTED));
             case QueuePartitionAdminOperation.Start start ->
                 queue.find(partition, this::refused).ifPresent(term -> start(term, start));
             default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
@@ -119,17 +122,28 @@ final class QueuePartitionAdminHandler {
                         : QueueAdminResult.refused(why.code(), why.message()));
     }
 
-    private void reset(QueuePartitionLeadership term, long askedOffset) {
+    private void reset(QueuePartitionLeadership term, UnfinishedQueueRecords asked) {
         ReplicaReadBounds view = term.partition.view();
-        long offset = Math.max(askedOffset, view.logStartOffset());
+        // The store of an older version would take the head without its pages.
+        long listedEnd = term.image().supports(Feature.UNFINISHED_QUEUE_RECORDS)
+                ? term.partition.log().logEndOffset()
+                : 0;
+        UnfinishedQueueRecords unfinished =
+                asked.upTo(Math.max(asked.startOffset(), listedEnd)).from(view.logStartOffset());
+        long offset = unfinished.next();
         long endOffset = Math.max(offset, view.highWatermark());
         int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
-        ByteString state = ByteString.copyFrom(
-                QueueStateHeader.at(offset, epoch, queue.policy().rules()).encode());
+        QueueReset.Builder state = QueueReset.newBuilder()
+                .setState(ByteString.copyFrom(
+                        QueueStateHeader.at(offset, epoch, queue.policy().rules())
+                                .encode()));
+        UnfinishedQueueRecordPages.write(unfinished)
+                .forEach((number, page) ->
+                        state.addPagesBuilder().setNumber(number).setContent(ByteString.copyFrom(page)));
         QueuePartitionStatus status = new QueuePartitionStatus(
-                offset,
+                unfinished.startOffset(),
                 endOffset,
-                term.partition.gaps().countBetween(offset, endOffset),
+                unfinished.countBelow(endOffset, term.partition.gaps()),
                 0,
                 0,
                 0,
@@ -143,11 +157,8 @@ final class QueuePartitionAdminHandler {
         enrol(term, () -> replace(term, state, status));
     }
 
-    private void replace(QueuePartitionLeadership term, ByteString state, QueuePartitionStatus status) {
-        QueueReset.Builder reset = QueueReset.newBuilder()
-                .setLeaderEpoch(term.epoch)
-                .setMetadataIndex(term.image().index())
-                .setState(state);
+    private void replace(QueuePartitionLeadership term, QueueReset.Builder reset, QueuePartitionStatus status) {
+        reset.setLeaderEpoch(term.epoch).setMetadataIndex(term.image().index());
         sendToStore(term, term.newRequest().setReset(reset).build(), () -> respond.accept(QueueAdminResult.of(status)));
     }
 

@@ -5,6 +5,7 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueRecordDiagnosis;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.store.QueueStateRequestRouter;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -54,6 +55,10 @@ final class QueuePeerMessageCodec {
         Consumer<ByteBuffer> setKey = key -> message.setKey(ByteString.copyFrom(key.duplicate()));
         QueuePeerCommand.Kind kind = switch (command) {
             case QueuePartitionAdminOperation.Describe describe -> QueuePeerCommand.Kind.KIND_DESCRIBE;
+            case QueuePartitionAdminOperation.ListUnfinished list -> {
+                message.setListsUnfinished(true);
+                yield QueuePeerCommand.Kind.KIND_DESCRIBE;
+            }
             case QueuePartitionAdminOperation.Explain explain -> {
                 explain.key().ifPresent(setKey);
                 yield QueuePeerCommand.Kind.KIND_EXPLAIN;
@@ -68,7 +73,8 @@ final class QueuePeerMessageCodec {
             }
             case QueuePartitionAdminOperation.Start start -> QueuePeerCommand.Kind.KIND_START;
             case QueuePartitionAdminOperation.Reset reset -> {
-                message.setResetOffset(reset.offset());
+                message.setResetOffset(reset.offset())
+                        .setUnfinished(ByteString.copyFrom(reset.unfinished().encode()));
                 yield QueuePeerCommand.Kind.KIND_RESET;
             }
             case QueuePartitionAdminOperation.Delete delete -> QueuePeerCommand.Kind.KIND_DELETE;
@@ -81,12 +87,18 @@ final class QueuePeerMessageCodec {
         Optional<ByteBuffer> key = key(message.hasKey(), message.getKey());
         return Optional.ofNullable(
                 switch (message.getKind()) {
-                    case KIND_DESCRIBE -> new QueuePartitionAdminOperation.Describe();
+                    case KIND_DESCRIBE ->
+                        message.getListsUnfinished()
+                                ? new QueuePartitionAdminOperation.ListUnfinished()
+                                : new QueuePartitionAdminOperation.Describe();
                     case KIND_EXPLAIN -> new QueuePartitionAdminOperation.Explain(key);
                     case KIND_RETRY -> new QueuePartitionAdminOperation.Retry(key);
                     case KIND_REDRIVE -> new QueuePartitionAdminOperation.Redrive(message.getRedrivenOffsetsList());
                     case KIND_START -> new QueuePartitionAdminOperation.Start();
-                    case KIND_RESET -> new QueuePartitionAdminOperation.Reset(message.getResetOffset());
+                    case KIND_RESET ->
+                        new QueuePartitionAdminOperation.Reset(UnfinishedQueueRecords.decode(
+                                message.getResetOffset(),
+                                message.getUnfinished().toByteArray()));
                     case KIND_DELETE -> new QueuePartitionAdminOperation.Delete();
                     case KIND_UNSPECIFIED, UNRECOGNIZED -> null;
                 });
@@ -120,6 +132,7 @@ final class QueuePeerMessageCodec {
                         .map(QueuePeerMessageCodec::message)
                         .toList())
                 .setChangedCount(report.changedCount())
+                .setUnfinished(ByteString.copyFrom(report.unfinished().encode()))
                 .build();
     }
 
@@ -163,7 +176,9 @@ final class QueuePeerMessageCodec {
                 response.getHoldupsList().stream()
                         .map(QueuePeerMessageCodec::blockingRecord)
                         .toList(),
-                response.getChangedCount());
+                response.getChangedCount(),
+                UnfinishedQueueRecords.decode(
+                        status.getStartOffset(), response.getUnfinished().toByteArray()));
     }
 
     private static QueueRecordDiagnosis blockingRecord(QueuePeerHoldup message) {

@@ -79,6 +79,11 @@ final class QueueStateRecordIndex {
         return pages.getOrDefault(pagesKey, Collections.emptyNavigableMap());
     }
 
+    /** Returns how many partitions of queues have pages. */
+    int pagedCount() {
+        return pages.size();
+    }
+
     /** The keys of pages whose head was reset or deleted. */
     List<QueueLogKey> orphans() {
         return pages.keySet().stream()

@@ -5,8 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.coordinator.CoordinatorCore;
 import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorRecord;
-import io.lograft.broker.queue.partition.DecodedQueueStatePage;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.partition.QueueStateHeader;
+import io.lograft.broker.queue.partition.UnfinishedQueueRecordPages;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -25,8 +26,10 @@ import io.lograft.proto.v1.QueueTopicValue;
 import io.lograft.proto.v1.QueueWrite;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +47,10 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     private static final int READ_BYTES = 1 << 20;
     private static final long REMIND_EVERY_MS = 5_000;
     private static final long REMIND_ALL_EVERY_MS = 60_000;
+
+    /** The most unfinished records that a backup lists for all queues of this shard together. */
+    private static final int LISTED_RECORDS_MAX = 2 * UnfinishedQueueRecords.ENTRIES_MAX;
+
     private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();
 
     /** Tells whether a topic that the metadata had at this index is deleted. */
@@ -70,15 +77,24 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     /**
-     * A queue has finished all records of the partition below this offset.
+     * What a queue has left to do in a partition.
      *
      * @param deadLetterEpoch if present, the partition has the queue's dead letters instead, and those before this
      *     place are redriven
      * @param lastEpoch the queue has seen no record of a later leader epoch
      */
-    public record Start(String queue, PartitionId partition, long offset, OptionalInt deadLetterEpoch, int lastEpoch) {
+    public record Start(
+            String queue,
+            PartitionId partition,
+            UnfinishedQueueRecords unfinished,
+            OptionalInt deadLetterEpoch,
+            int lastEpoch) {
         public Start(String queue, PartitionId partition, long offset, int lastEpoch) {
-            this(queue, partition, offset, OptionalInt.empty(), lastEpoch);
+            this(queue, partition, UnfinishedQueueRecords.allFrom(offset), OptionalInt.empty(), lastEpoch);
+        }
+
+        public long offset() {
+            return unfinished.startOffset();
         }
     }
 
@@ -126,17 +142,19 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     /** Returns the start offset of each partition that a queue has started on, or has redriven dead letters from. */
     public List<Start> starts(Function<String, Optional<TopicId>> topicByName) {
         List<Start> starts = new ArrayList<>();
+        int entriesMax =
+                Math.min(UnfinishedQueueRecords.ENTRIES_MAX, LISTED_RECORDS_MAX / Math.max(1, stored.pagedCount()));
         stored.heads().forEach((key, head) -> {
             if (!head.getState().isEmpty()) {
                 TopicId topic = TopicId.fromBytes(key.getTopicId().toByteArray());
-                starts.add(startOf(key, new PartitionId(topic, key.getPartition()), head));
+                starts.add(startOf(key, new PartitionId(topic, key.getPartition()), head, entriesMax));
             }
         });
         stored.positions()
                 .forEach((key, position) -> starts.add(new Start(
                         key.getQueue(),
                         RedriveProgressCodec.partition(position),
-                        position.getOffset(),
+                        UnfinishedQueueRecords.allFrom(position.getOffset()),
                         OptionalInt.of(position.getLeaderEpoch()),
                         position.getLeaderEpoch())));
         starts.addAll(inRecreatedTopics(topicByName));
@@ -165,22 +183,18 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
         return starts;
     }
 
-    private Start startOf(QueueLogKey key, PartitionId partition, QueueHeadValue head) {
-        Map.Entry<Long, ByteString> first =
-                stored.pages(QueueStateRecordIndex.pagesKey(key, head)).firstEntry();
+    private Start startOf(QueueLogKey key, PartitionId partition, QueueHeadValue head, int entriesMax) {
+        Iterator<Map.Entry<Long, ByteBuffer>> pages =
+                stored.pages(QueueStateRecordIndex.pagesKey(key, head)).entrySet().stream()
+                        .map(page -> Map.entry(page.getKey(), page.getValue().asReadOnlyByteBuffer()))
+                        .iterator();
         try {
             QueueStateHeader state = QueueStateHeader.decode(head.getState().asReadOnlyByteBuffer());
-            long offset = first == null
-                    ? state.next()
-                    : Math.min(
-                            state.next(),
-                            DecodedQueueStatePage.decode(
-                                            first.getKey(), first.getValue().asReadOnlyByteBuffer())
-                                    .firstOffset());
             return new Start(
                     key.getQueue(),
                     partition,
-                    offset,
+                    UnfinishedQueueRecordPages.read(state, pages, entriesMax),
+                    OptionalInt.empty(),
                     state.lastEpoch() < 0 ? head.getLeaderEpoch() : state.lastEpoch());
         } catch (IllegalArgumentException | BufferUnderflowException malformed) {
             // The partition's leader reports this state. No record is known to be finished.
@@ -310,7 +324,13 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
                 .setState(reset.getState())
                 .addAllRedriven(former.map(QueueHeadValue::getRedrivenList).orElse(List.of()))
                 .build();
-        // The head goes first: the pages may need many batches, and count for nothing once it is written.
+        // Pages may need many batches, and count only with their head. So it follows the new ones, and precedes the
+        // old.
+        QueueLogKey pagesKey = QueueStateRecordIndex.pagesKey(key, head);
+        for (QueuePage page : reset.getPagesList()) {
+            turn.append(List.of(
+                    change(pagesKey.toBuilder().setPage(page.getNumber()).build(), page.getContent())));
+        }
         turn.append(List.of(change(key, reset.getState().isEmpty() ? ByteString.EMPTY : head.toByteString())));
         former.ifPresent(old -> removePages(QueueStateRecordIndex.pagesKey(key, old), turn));
         return DONE;

@@ -12,9 +12,15 @@ import java.time.Duration;
  * @param lagMaxMs once a record is this old it is compacted whatever the ratio ({@code max.compaction.lag.ms})
  * @param tombstoneMs how long a tombstone stays once it is the last record of its key ({@code delete.retention.ms})
  * @param isOfCoordinator true if a coordinator reads the whole log when it takes over, so that it is compacted early
+ * @param restoreHold by how much restores delay the removal of tombstones
  */
 public record CompactionConfig(
-        double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs, boolean isOfCoordinator) {
+        double dirtyRatioMin,
+        long lagMinMs,
+        long lagMaxMs,
+        long tombstoneMs,
+        boolean isOfCoordinator,
+        RestoreHoldConfig restoreHold) {
     /** The documented defaults. */
     public static final CompactionConfig DEFAULTS =
             new CompactionConfig(0.5, 0, Long.MAX_VALUE, Duration.ofDays(1).toMillis());
@@ -28,6 +34,6 @@ public record CompactionConfig(
 
     /** Creates the settings of a user's topic. */
     public CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs) {
-        this(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, false);
+        this(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, false, RestoreHoldConfig.NONE);
     }
 }

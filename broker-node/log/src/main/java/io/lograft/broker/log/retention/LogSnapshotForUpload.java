@@ -15,6 +15,8 @@ import java.util.List;
  * @param wantedStartOffset the log start offset that clients have requested by deleting records, and are waiting for
  * @param isClockSound false if the broker's clock cannot be trusted, so that nothing may be deleted by age
  * @param heldFrom retention keeps the records from this offset on, because a queue may still need them
+ * @param restoreHoldMs how long deleted records may stay in remote storage for a restore point
+ * @param restorePoint what the newest point needs. It has unread records only in the day after a restore
  */
 public record LogSnapshotForUpload(
         long startOffset,
@@ -29,7 +31,9 @@ public record LogSnapshotForUpload(
         boolean isClockSound,
         long heldFrom,
         AppendTimes appendTimes,
-        long segmentMs) {
+        long segmentMs,
+        long restoreHoldMs,
+        RestorePointNeeds restorePoint) {
 
     public long sizeBytes() {
         return segments.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();

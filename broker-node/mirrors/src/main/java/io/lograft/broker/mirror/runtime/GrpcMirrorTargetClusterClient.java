@@ -1,11 +1,13 @@
 package io.lograft.broker.mirror.runtime;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;
@@ -118,21 +120,22 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
-        return queues.command(queue, partition, new QueuePartitionAdminOperation.Describe())
+    public CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition) {
+        return queues.command(queue, partition, new QueuePartitionAdminOperation.ListUnfinished())
                 .thenApply(report -> {
                     if (report.error() != ErrorCode.NONE) {
                         throw new RequestFailedException(report.error(), report.message());
                     }
-                    return report.status().startOffset();
+                    return report.unfinished();
                 });
     }
 
     @Override
-    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts) {
+    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, UnfinishedQueueRecords> starts) {
         ResetQueueRequest.Builder reset = ResetQueueRequest.newBuilder().setQueue(queue);
-        starts.forEach((partition, offset) -> reset.addPositionsBuilder()
-                .setOffset(offset)
+        starts.forEach((partition, unfinished) -> reset.addPositionsBuilder()
+                .setOffset(unfinished.startOffset())
+                .setUnfinished(ByteString.copyFrom(unfinished.encode()))
                 .getPartitionBuilder()
                 .setTopicId(WireBytes.topicId(partition.topic()))
                 .setPartition(partition.partition()));

@@ -4,13 +4,17 @@ import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.PartitionId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * Copies queues (share groups) from a mirror's source cluster to this cluster. It creates each queue here, and keeps
@@ -19,6 +23,9 @@ import java.util.stream.Collectors;
 final class MirrorQueueSync {
     /** A queue that does not change at the source is compared again after this time, in case it has changed here. */
     private static final long RENEWAL_MS = 60_000;
+
+    /** So many partitions fit into one request, even if each has the most unfinished records. */
+    private static final int RESETS_PER_CALL = 256;
 
     private final MirrorContext context;
     private final String mirror;
@@ -60,14 +67,27 @@ final class MirrorQueueSync {
                 .thenRunAsync(() -> copied.put(queue, wanted), loop);
     }
 
-    private CompletableFuture<Void> reset(String queue, Map<PartitionId, Long> resets) {
+    private CompletableFuture<Void> reset(String queue, Map<PartitionId, UnfinishedQueueRecords> resets) {
         copy.requireAllowed(resets.keySet(), context.image());
-        return resets.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : context.peers().resetQueue(queue, resets);
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (List<PartitionId> part : resets.keySet().stream()
+                .gather(Gatherers.windowFixed(RESETS_PER_CALL))
+                .toList()) {
+            done = done.thenCompose(before -> {
+                copy.requireAllowed(Set.copyOf(part), context.image());
+                return context.peers()
+                        .resetQueue(
+                                queue,
+                                part.stream()
+                                        .collect(Collectors.toMap(
+                                                id -> id, resets::get, (one, other) -> one, TreeMap::new)));
+            });
+        }
+        return done;
     }
 
-    private CompletableFuture<Map<PartitionId, Long>> starts(String queue, Set<PartitionId> partitions) {
+    private CompletableFuture<Map<PartitionId, UnfinishedQueueRecords>> starts(
+            String queue, Set<PartitionId> partitions) {
         return Futures.all(partitions.stream()
                         .map(partition -> context.peers()
                                 .queueStart(queue, partition)

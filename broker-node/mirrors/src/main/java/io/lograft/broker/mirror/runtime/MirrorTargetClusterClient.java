@@ -2,6 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportCopiesResponse;
@@ -31,9 +32,9 @@ public interface MirrorTargetClusterClient {
     /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
     CompletableFuture<List<String>> prepareQueue(String queue);
 
-    /** Returns the offset below which every record is finished, or -1 if the queue has not started on the partition. */
-    CompletableFuture<Long> queueStart(String queue, PartitionId partition);
+    /** Returns the unfinished records, which start at -1 if the queue has not started on the partition. */
+    CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition);
 
     /** Fails with GROUP_NOT_EMPTY if the queue has workers. */
-    CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts);
+    CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, UnfinishedQueueRecords> starts);
 }

@@ -10,6 +10,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.QueueOperations;
@@ -195,7 +196,8 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                 }
                 resets.add(Map.entry(
                         QueueServiceCodec.partition(position.getPartition()),
-                        new QueuePartitionAdminOperation.Reset(position.getOffset())));
+                        new QueuePartitionAdminOperation.Reset(UnfinishedQueueRecords.decode(
+                                position.getOffset(), position.getUnfinished().toByteArray()))));
             }
             Supplier<CompletableFuture<List<QueuePartitionReport>>> change =
                     () -> reports(resets.stream().map(one -> queues.command(queue, one.getKey(), one.getValue())));

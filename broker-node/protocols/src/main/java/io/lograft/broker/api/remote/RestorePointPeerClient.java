@@ -1,7 +1,9 @@
 package io.lograft.broker.api.remote;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.point.RestorePointBuilder.Announcement;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
@@ -13,11 +15,13 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.BackupServiceGrpc;
 import io.lograft.proto.v1.PointPart;
+import io.lograft.proto.v1.PointPartQuery;
 import io.lograft.proto.v1.ReadPointPartsRequest;
 import io.lograft.proto.v1.ReadPointPartsResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -31,11 +35,17 @@ public record RestorePointPeerClient(PeerCalls peers) {
 
     public CompletableFuture<List<PartitionResponse>> query(BrokerId leader, List<PartitionQuery> questions) {
         ReadPointPartsRequest.Builder request = ReadPointPartsRequest.newBuilder();
-        questions.forEach(query -> request.addQueriesBuilder()
-                .setTopicId(WireBytes.topicId(query.partition().topic()))
-                .setPartition(query.partition().partition())
-                .setLeaderEpoch(query.leaderEpoch())
-                .setUploadBelow(query.uploadBelow()));
+        for (PartitionQuery query : questions) {
+            PointPartQuery.Builder encoded = request.addQueriesBuilder()
+                    .setTopicId(WireBytes.topicId(query.partition().topic()))
+                    .setPartition(query.partition().partition())
+                    .setLeaderEpoch(query.leaderEpoch())
+                    .setUploadBelow(query.uploadBelow());
+            query.saved()
+                    .ifPresent(needs -> encoded.getSavedBuilder()
+                            .setStartOffset(needs.startOffset())
+                            .setUnreadFrom(needs.unreadFrom()));
+        }
         return peers.callAsBroker(
                         new LeaderLookupResult.Found(leader),
                         BackupServiceGrpc.getReadPointPartsMethod(),
@@ -51,7 +61,12 @@ public record RestorePointPeerClient(PeerCalls peers) {
                 .map(query -> new PartitionQuery(
                         partition(query.getTopicId(), query.getPartition()),
                         query.getLeaderEpoch(),
-                        query.getUploadBelow()))
+                        query.getUploadBelow(),
+                        query.hasSaved()
+                                ? Optional.of(new Announcement(
+                                        query.getSaved().getStartOffset(),
+                                        query.getSaved().getUnreadFrom()))
+                                : Optional.empty()))
                 .toList();
     }
 
@@ -70,7 +85,9 @@ public record RestorePointPeerClient(PeerCalls peers) {
                             .setTopicId(WireBytes.topicId(saved.partition().topic()))
                             .setPartition(saved.partition().partition())
                             .setOffset(saved.offset())
-                            .setMetadata(saved.metadata()));
+                            .setMetadata(saved.metadata())
+                            .setUnfinished(
+                                    ByteString.copyFrom(saved.unfinished().encode())));
             answer.pending()
                     .forEach(one -> part.addPendingTransactionsBuilder()
                             .setProducerId(one.producerId())
@@ -84,7 +101,8 @@ public record RestorePointPeerClient(PeerCalls peers) {
                 .map(one -> new BackedUpGroupOffset(
                         one.getGroup(),
                         partition(one.getTopicId(), one.getPartition()),
-                        one.getOffset(),
+                        UnfinishedQueueRecords.decode(
+                                one.getOffset(), one.getUnfinished().toByteArray()),
                         one.getMetadata()))
                 .toList();
         return new PartitionResponse(

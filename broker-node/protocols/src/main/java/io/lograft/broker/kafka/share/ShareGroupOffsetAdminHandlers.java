@@ -6,12 +6,14 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.source.UnfinishedQueueRecordsTag;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.broker.queue.service.ShareGroupService;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -110,7 +112,7 @@ public final class ShareGroupOffsetAdminHandlers {
         Optional<Failure> denial = call.caller().authorize(Operation.DESCRIBE, Resource.topic(topic));
         List<CompletableFuture<DescribeShareGroupOffsetsResponsePartition>> described = partitions.stream()
                 .distinct()
-                .map(number -> command(queue, topic, number, denial, new QueuePartitionAdminOperation.Describe())
+                .map(number -> command(queue, topic, number, denial, new QueuePartitionAdminOperation.ListUnfinished())
                         .thenApply(report -> described(call, topic, number, report)))
                 .toList();
         return KafkaRequestContext.all(
@@ -131,7 +133,11 @@ public final class ShareGroupOffsetAdminHandlers {
                 .filter(partition -> status.isStarted())
                 .map(PartitionImage::leaderEpoch)
                 .orElse(-1);
-        return new DescribeShareGroupOffsetsResponsePartition()
+        var described = new DescribeShareGroupOffsetsResponsePartition();
+        if (cluster.image().supports(Feature.UNFINISHED_QUEUE_RECORDS)) {
+            UnfinishedQueueRecordsTag.add(described, report.unfinished());
+        }
+        return described
                 .setPartitionIndex(number)
                 .setStartOffset(status.startOffset())
                 .setLeaderEpoch(leaderEpoch)

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.source;
 
+import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -104,7 +105,9 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                         .forEach(partition -> starts.put(
                                 new TopicPartition(topic.topicName(), partition.partitionIndex()),
                                 new SourceClusterClient.Position(
-                                        partition.errorCode() == Errors.NONE.code() ? partition.startOffset() : -1,
+                                        partition.errorCode() == Errors.NONE.code()
+                                                ? UnfinishedQueueRecordsTag.read(partition)
+                                                : MirroredQueueSyncPlan.UNKNOWN,
                                         ""))));
         return starts;
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * Serves the queries of the broker that is writing a restore point (a backup of group and queue offsets that is
  * consistent with the records in remote storage). For the partitions that this broker leads, it returns committed
- * offsets and end offsets, and triggers uploads. Thread-safe.
+ * offsets and end offsets, triggers uploads, and passes on what a saved point needs. Thread-safe.
  */
 public record RestorePointQueryHandler(
         Supplier<ClusterImage> image,
@@ -40,7 +41,16 @@ public record RestorePointQueryHandler(
 
     /** Handles the queries. Omits partitions that are not ready here in the requested leader epoch. */
     public CompletableFuture<List<PartitionResponse>> handle(List<PartitionQuery> queries) {
+        for (PartitionQuery query : queries) {
+            query.saved()
+                    .ifPresent(needs -> replicas.find(query.partition())
+                            .ifPresent(replica -> replica.remote()
+                                    .restorePointSaved(
+                                            query.leaderEpoch(),
+                                            new RestorePointNeeds(needs.startOffset(), needs.unreadFrom()))));
+        }
         Map<Boolean, List<PartitionQuery>> isOfCoordinator = queries.stream()
+                .filter(query -> query.saved().isEmpty())
                 .collect(Collectors.partitioningBy(query -> kindOf(query).isPresent()));
         CompletableFuture<List<PartitionResponse>> all = positions(isOfCoordinator.get(true));
         for (List<PartitionQuery> portion : isOfCoordinator.get(false).stream()

@@ -101,6 +101,7 @@ public final class RestorePointWriter implements ClusterTask {
 
     private Optional<OriginRecord> origin = Optional.empty();
     private long dueMs;
+    private long announceAtMs;
     private volatile PointStatus status = PointStatus.NONE;
 
     RestorePointWriter(BackupContext context, PointSources sources, MetadataBackupWriter metadata, long intervalMs) {
@@ -160,12 +161,29 @@ public final class RestorePointWriter implements ClusterTask {
     public CompletableFuture<RunResult> run(ClusterImage image) {
         RunResult lastAttempt = running == null ? RunResult.DONE : RunResult.UNFINISHED;
         startAttemptIfDue(image);
+        if (saved != null && nowMs() >= announceAtMs) {
+            announce(image);
+        }
         if (running != null) {
             completeCallers(caller -> nowMs() >= caller.deadlineMs(), new PointOutcome.Late(running.blockedReason));
             running.proceed();
         }
         publish();
         return CompletableFuture.completedFuture(lastAttempt);
+    }
+
+    /**
+     * Tells the leaders what the saved point needs, so that they delete the other records that they hold. It is repeated
+     * in each interval, because a message may be lost, and a new leader knows nothing.
+     */
+    private void announce(ClusterImage image) {
+        announceAtMs = nowMs() + intervalMs;
+        saved.draft.announcements(image).forEach((leader, queries) -> {
+            var unused = sources.leaders().apply(leader, queries).exceptionally(failure -> {
+                LOG.debug("broker {} has not heard of the restore point: {}", leader, failure.toString());
+                return List.of();
+            });
+        });
     }
 
     private void startAttemptIfDue(ClusterImage image) {
@@ -299,6 +317,7 @@ public final class RestorePointWriter implements ClusterTask {
                     RestorePointBlockedReason.STORE,
                     () -> {
                         saved = this;
+                        announceAtMs = nowMs();
                         running = null;
                         publish();
                         completeCallers(caller -> caller.number() <= number, new PointOutcome.Saved(point, wallMs));

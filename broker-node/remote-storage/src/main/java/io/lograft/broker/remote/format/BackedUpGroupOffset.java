@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.format;
 
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.PartitionId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,13 +14,28 @@ import java.util.stream.Collectors;
 /**
  * The offset of a consumer group or queue in one partition, as stored in a backup.
  *
+ * @param unfinished the records that are left. Only a queue has finished ones among them, and only a restore point stores
+ *     which those are
  * @param metadata the text that a consumer has committed with it; for a queue, see {@link #deadLetterEpoch}
  */
-public record BackedUpGroupOffset(String group, PartitionId partition, long offset, String metadata) {
+public record BackedUpGroupOffset(
+        String group, PartitionId partition, UnfinishedQueueRecords unfinished, String metadata) {
+    public BackedUpGroupOffset(String group, PartitionId partition, long offset, String metadata) {
+        this(group, partition, UnfinishedQueueRecords.allFrom(offset), metadata);
+    }
+
+    public long offset() {
+        return unfinished.startOffset();
+    }
+
+    public BackedUpGroupOffset with(UnfinishedQueueRecords others) {
+        return new BackedUpGroupOffset(group, partition, others, metadata);
+    }
+
     public void write(DataOutputStream out) throws IOException {
         RemoteFileEnvelope.writeText(out, group);
         RemoteFileEnvelope.writePartition(out, partition);
-        out.writeLong(offset);
+        out.writeLong(offset());
         RemoteFileEnvelope.writeText(out, metadata);
     }
 
@@ -64,6 +80,6 @@ public record BackedUpGroupOffset(String group, PartitionId partition, long offs
 
     /** Returns a copy that is capped at this end offset. */
     public BackedUpGroupOffset upTo(long endOffset) {
-        return new BackedUpGroupOffset(group, partition, Math.min(offset, endOffset), metadata);
+        return with(unfinished.upTo(endOffset));
     }
 }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Lists a partition's objects in remote storage, with the information needed to recreate its topic. Immutable; each
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  *     delete a record that is already uploaded
  * @param entries data objects and pages (lists of data objects), in offset order and without gaps from the start offset
  *     to the end. The last entry is never a page. Only a manifest as it is stored has pages of pages
+ * @param held the objects before the entries, which stay for a restore point
  */
 public record RemoteManifest(
         PartitionId id,
@@ -25,7 +27,8 @@ public record RemoteManifest(
         Topic topic,
         RemoteExtent extent,
         long tombstonesNeededFrom,
-        List<RemoteObject> entries) {
+        List<RemoteObject> entries,
+        HeldObjects held) {
 
     /** The topic when the manifest was written, with its own settings. */
     public record Topic(String name, int partitionCount, int replicationFactor, SortedMap<String, String> settings) {
@@ -38,8 +41,27 @@ public record RemoteManifest(
         entries = List.copyOf(entries);
     }
 
-    RemoteManifest withEntries(List<RemoteObject> others) {
-        return new RemoteManifest(id, generation, topic, extent, tombstonesNeededFrom, others);
+    /** Creates a manifest that holds no deleted records. */
+    public RemoteManifest(
+            PartitionId id,
+            long generation,
+            Topic topic,
+            RemoteExtent extent,
+            long tombstonesNeededFrom,
+            List<RemoteObject> entries) {
+        this(id, generation, topic, extent, tombstonesNeededFrom, entries, HeldObjects.NONE);
+    }
+
+    /** Returns the held entries and then the others. None of their keys may be deleted. */
+    public List<RemoteObject> referencedEntries() {
+        return held.isEmpty()
+                ? entries
+                : Stream.concat(held.entries().stream(), entries.stream()).toList();
+    }
+
+    RemoteManifest withEntries(List<RemoteObject> heldEntries, List<RemoteObject> others) {
+        return new RemoteManifest(
+                id, generation, topic, extent, tombstonesNeededFrom, others, held.withEntries(heldEntries));
     }
 
     /** The record for the quorum, once this manifest is stored under a key. */

@@ -26,6 +26,9 @@ public final class RemoteManifestCodec {
             writeExtent(out, manifest.extent());
             out.writeLong(manifest.tombstonesNeededFrom());
             writeEntries(out, manifest.entries());
+            if (!manifest.held().isEmpty()) {
+                writeHeld(out, manifest.held());
+            }
         });
     }
 
@@ -39,7 +42,8 @@ public final class RemoteManifestCodec {
                         readTopic(in),
                         readExtent(in),
                         in.readLong(),
-                        readEntries(in)));
+                        readEntries(in),
+                        in.available() > 0 ? readHeld(in) : HeldObjects.NONE));
     }
 
     public static byte[] encodePage(List<RemoteObject> objects) {
@@ -95,6 +99,20 @@ public final class RemoteManifestCodec {
                 in.readLong(),
                 in.readLong(),
                 RemoteFileEnvelope.readList(in, epoch -> new EpochStart(epoch.readInt(), epoch.readLong())));
+    }
+
+    private static void writeHeld(DataOutputStream whole, HeldObjects held) throws IOException {
+        RemoteFileEnvelope.writeList(whole, held.marks(), (mark, out) -> {
+            out.writeLong(mark.offset());
+            out.writeLong(mark.timeMs());
+        });
+        writeEntries(whole, held.entries());
+    }
+
+    private static HeldObjects readHeld(DataInputStream in) throws IOException {
+        return new HeldObjects(
+                RemoteFileEnvelope.readList(in, mark -> new HeldObjects.Mark(mark.readLong(), mark.readLong())),
+                readEntries(in));
     }
 
     private static void writeEntries(DataOutputStream out, List<RemoteObject> entries) throws IOException {

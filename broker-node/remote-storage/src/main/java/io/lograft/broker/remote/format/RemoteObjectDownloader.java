@@ -30,7 +30,8 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     /** Downloads a manifest, and replaces its pages of pages with their entries. So each of its pages lists data objects. */
     public CompletableFuture<RemoteManifest> manifest(String key) {
         return storedManifest(key)
-                .thenCompose(stored -> expand(stored.entries()).thenApply(stored::withEntries));
+                .thenCompose(stored ->
+                        expand(stored.held().entries()).thenCombine(expand(stored.entries()), stored::withEntries));
     }
 
     /** Like {@link #manifest}, but a page of pages that is missing or damaged keeps its entry, as any other page does. */
@@ -42,7 +43,8 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
                     return List.of(page);
                 }));
         return storedManifest(key)
-                .thenCompose(stored -> expand(stored.entries(), lost, download).thenApply(stored::withEntries));
+                .thenCompose(stored -> expand(stored.held().entries(), lost, download)
+                        .thenCombine(expand(stored.entries(), lost, download), stored::withEntries));
     }
 
     /** Downloads a manifest as it is stored. Its size is nearly the same for any length of history. */
@@ -54,7 +56,7 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     public CompletableFuture<List<RemoteObject>> pagesOfPages(String manifestKey) {
         List<RemoteObject> pages = new ArrayList<>();
         return storedManifest(manifestKey)
-                .thenCompose(stored -> expand(stored.entries(), Set.of(), page -> {
+                .thenCompose(stored -> expand(stored.referencedEntries(), Set.of(), page -> {
                     pages.add(page);
                     return matchingPage(page);
                 }))
@@ -180,6 +182,16 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
                                 .orElseThrow(() -> ObjectStoreException.damaged(key, "it has no trailer")))
                 .thenCompose(sizes ->
                         index(entry.apply(sizes, List.of())).thenApply(index -> entry.apply(sizes, index.chunks())));
+    }
+
+    /** Returns true if a page is intact, or if an object exists and has its size. That takes one small request. */
+    public CompletableFuture<Boolean> isPresent(RemoteObject entry) {
+        if (entry.isPage()) {
+            return unlessLost(page(entry)).thenApply(Optional::isPresent);
+        }
+        // Of the two bytes, an object of the right size has only the first.
+        return unlessLost(store.get(entry.key(), entry.storedBytes() - 1, 2))
+                .thenApply(end -> end.isPresent() && end.get().length == 1);
     }
 
     /** Maps a download that fails for a missing or damaged object to an empty result. */

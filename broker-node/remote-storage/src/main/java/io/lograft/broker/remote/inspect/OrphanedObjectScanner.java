@@ -145,7 +145,7 @@ final class OrphanedObjectScanner {
         Optional<List<RemoteObject>> entries = manifest.of(
                 pointer.manifestKey(),
                 () -> ObjectStoreRequestAwaiter.await(downloader.manifest(pointer.manifestKey()))
-                        .entries());
+                        .referencedEntries());
         Optional<RemoteObject> holder = entries.flatMap(all -> RemoteObject.holding(all, baseOffset));
         if (holder.filter(entry -> entry.isPage() && !entry.key().equals(key)).isPresent()) {
             entries = page.of(holder.get().key(), () -> ObjectStoreRequestAwaiter.await(downloader.page(holder.get())));

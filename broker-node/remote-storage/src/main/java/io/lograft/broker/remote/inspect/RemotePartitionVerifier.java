@@ -77,7 +77,7 @@ final class RemotePartitionVerifier {
             report(failure, current.manifestKey(), current.extent().startOffset(), endOffset);
             return;
         }
-        if (verifyEntries(manifest.entries())) {
+        if (verifyEntries(manifest.referencedEntries())) {
             offset = endOffset;
         }
     }

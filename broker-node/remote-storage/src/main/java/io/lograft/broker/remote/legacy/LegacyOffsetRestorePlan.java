@@ -166,9 +166,7 @@ public final class LegacyOffsetRestorePlan {
             offsets.addAll(own);
             outputs.addAll(stage.outputs());
             agreed.addAll(covered(stage)
-                    .map(checkpoint -> stage.rewindTo(checkpoint, own, this::endOf).stream()
-                            .map(this::fromStart)
-                            .toList())
+                    .map(checkpoint -> stage.rewindTo(checkpoint, own, this::endOf))
                     .orElse(own));
         });
         long againCount = passedCount(offsets) - passedCount(agreed);
@@ -223,19 +221,12 @@ public final class LegacyOffsetRestorePlan {
                 .toList());
     }
 
-    /** An offset below the start would be reset by the consumer's policy, which may be to skip to the end. */
-    private BackedUpGroupOffset fromStart(BackedUpGroupOffset offset) {
-        long start = extents.get(offset.partition()).startOffset();
-        return new BackedUpGroupOffset(
-                offset.group(), offset.partition(), Math.max(start, offset.offset()), offset.metadata());
-    }
-
     /** Returns how many restored offsets a group skips if it resumes at these. */
     private long passedCount(List<BackedUpGroupOffset> offsets) {
         return offsets.stream()
                 .filter(BackedUpGroupOffset::isStart)
-                .mapToLong(offset -> fromStart(offset).offset()
-                        - extents.get(offset.partition()).startOffset())
+                .mapToLong(offset -> Math.max(
+                        0, offset.offset() - extents.get(offset.partition()).startOffset()))
                 .sum();
     }
 

@@ -5,6 +5,7 @@ import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.point.RestorePointBlockedReason.Cause;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -35,6 +36,9 @@ import java.util.TreeSet;
  * offset only after its results are acknowledged, so the results are below the watermarks, and get uploaded. A restored
  * offset therefore never skips a record whose results were lost.
  *
+ * <p>The partitions' starts are read before everything else. An application deletes only input that it has committed, so
+ * its offsets are at or above those starts, and the leaders keep the records from there on.
+ *
  * <p>Collected offsets stay valid however old they are, so a retry repeats only the queries without a response.
  * Progress is not persisted: if this broker dies, the previous restore point still holds, and another broker starts a
  * new one.
@@ -52,8 +56,16 @@ public final class RestorePointBuilder {
         COMPLETE
     }
 
-    /** A query to a partition's leader, which also requests the upload of the records below {@code uploadBelow}. */
-    public record PartitionQuery(PartitionId partition, int leaderEpoch, long uploadBelow) {}
+    /**
+     * A query to a partition's leader, which also requests the upload of the records below {@code uploadBelow}.
+     *
+     * @param saved if present, the query only tells what a saved point needs, and has no response
+     */
+    public record PartitionQuery(
+            PartitionId partition, int leaderEpoch, long uploadBelow, Optional<Announcement> saved) {}
+
+    /** What a saved point needs of a partition: the records from its start on, and which of them are unread. */
+    public record Announcement(long startOffset, long unreadFrom) {}
 
     /** A transaction that has sent offsets to a group, whose coordinator does not know its outcome yet. */
     public record PendingTransaction(long producerId, int number) {}
@@ -84,6 +96,7 @@ public final class RestorePointBuilder {
 
     private Step step = Step.NEW;
     private ClusterImage image = ClusterImage.empty();
+    private ClusterImage firstImage = ClusterImage.empty();
 
     /**
      * Advances as far as possible. {@code confirmed} must have every change from before the last responses, so that no
@@ -102,6 +115,7 @@ public final class RestorePointBuilder {
     private Step next() {
         return switch (step) {
             case NEW -> {
+                firstImage = image;
                 await(InternalTopic.OFFSETS);
                 await(InternalTopic.QUEUES);
                 yield Step.POSITIONS;
@@ -163,7 +177,7 @@ public final class RestorePointBuilder {
         for (PartitionId id : open.keySet()) {
             led(id).ifPresent(partition -> queries.computeIfAbsent(
                             new BrokerId(partition.leader()), first -> new ArrayList<>())
-                    .add(new PartitionQuery(id, partition.leaderEpoch(), ends.getOrDefault(id, 0L))));
+                    .add(new PartitionQuery(id, partition.leaderEpoch(), ends.getOrDefault(id, 0L), Optional.empty())));
         }
         return queries;
     }
@@ -257,7 +271,36 @@ public final class RestorePointBuilder {
 
     public RestorePoint build() {
         Check.that(step == Step.COMPLETE, "a restore point is not complete");
-        return new RestorePoint(withinEnds(groups), withinEnds(queues.values()), ends);
+        return new RestorePoint(withinEnds(groups), withinEnds(queues.values()), ends, starts());
+    }
+
+    private SortedMap<PartitionId, Long> starts() {
+        SortedMap<PartitionId, Long> starts = new TreeMap<>();
+        if (firstImage.supports(Feature.RESTORE_HOLDS)) {
+            firstImage.remote().logs().stream()
+                    .filter(log -> log.extent().startOffset() > 0)
+                    .forEach(log -> starts.put(log.id(), log.extent().startOffset()));
+        }
+        return starts;
+    }
+
+    /**
+     * Returns the queries that tell the present leaders what this point needs. Call it only once the point is saved.
+     */
+    public SortedMap<BrokerId, List<PartitionQuery>> announcements(ClusterImage now) {
+        RestorePointNeedsFinder needs = new RestorePointNeedsFinder(build(), firstImage);
+        SortedMap<BrokerId, List<PartitionQuery>> queries = new TreeMap<>();
+        for (TopicImage topic : now.topics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                PartitionId id = new PartitionId(topic.id(), partition.partition());
+                needs.of(id, topic)
+                        .filter(known -> partition.hasLeader())
+                        .ifPresent(known -> queries.computeIfAbsent(
+                                        new BrokerId(partition.leader()), first -> new ArrayList<>())
+                                .add(new PartitionQuery(id, partition.leaderEpoch(), 0, Optional.of(known))));
+            }
+        }
+        return queries;
     }
 
     /**

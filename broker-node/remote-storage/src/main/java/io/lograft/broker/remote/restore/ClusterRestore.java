@@ -259,7 +259,10 @@ public final class ClusterRestore {
     private CompletableFuture<RestoreClusterResponse> restore(
             RestoreClusterRequest request, LoadedClusterBackup backup, Access access) {
         RestorableRemoteLogFinder finder = finderIn(backup);
-        return finder.all().thenCompose(found -> {
+        HeldRecordRecovery heldRecords =
+                new HeldRecordRecovery(context.bucket(), backup.point().content());
+        CompletableFuture<List<RestorableRemoteLogFinder.Found>> newest = finder.all();
+        return newest.thenCompose(heldRecords::applyToAll).thenCompose(found -> {
             int uploadedEpoch = found.stream()
                     .flatMap(one -> one.log().stream())
                     .flatMap(log -> log.pointer().extent().epochs().stream())
@@ -281,14 +284,17 @@ public final class ClusterRestore {
                     plan,
                     () -> finished(request.getTakeOver() && blockedReason.isEmpty(), backup.image()),
                     MetadataBackupRestorer.nextProducerId(backup.image(), numberingMs),
+                    context.clock().wallMs(),
                     context.random());
-            Run run = new Run(steps, new RestoreManifestCopier(context, finder), access);
+            Run run = new Run(steps, new RestoreManifestCopier(context, finder, heldRecords), access);
             int unverifiedCount = RestorableRemoteLog.unverifiedCount(
                     found.stream().flatMap(one -> one.log().stream()).toList());
             CompletableFuture<Void> done = request.getExecute()
                     ? scheduleVerification(unverifiedCount).thenCompose(saved -> AsyncLoops.repeat(run::takeStep))
                     : completedFuture(null);
             return done.thenApply(nothing -> RestoreReport.ofCluster(backup, plan, steps.offsetPlan(image()), image())
+                    .addAllNotes(HeldRecordRecovery.note(newest.join(), found).stream()
+                            .toList())
                     .addAllNotes(steps.notes())
                     .addAllNotes(verificationNote(unverifiedCount).stream().toList())
                     .addAllNotes(blockedReason.stream().toList())

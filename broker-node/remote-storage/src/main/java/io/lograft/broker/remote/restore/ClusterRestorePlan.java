@@ -36,6 +36,19 @@ final class ClusterRestorePlan {
         TopicId id() {
             return shape.topic().id();
         }
+
+        /** Returns the shape with the time from which retention waits for the topic's readers. */
+        DeletedTopicRecord resumedAt(long timeMs) {
+            TopicRecord topic = shape.topic();
+            return new DeletedTopicRecord(
+                    topic.with(topic.configs(), topic.growth().resumedAt(timeMs)),
+                    shape.partitionCount(),
+                    shape.replicationFactor(),
+                    shape.deletedMs(),
+                    shape.isPurging(),
+                    shape.nextEpoch(),
+                    shape.uploadedTails());
+        }
     }
 
     private final ClusterImage saved;

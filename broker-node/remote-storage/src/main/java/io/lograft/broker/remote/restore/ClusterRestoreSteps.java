@@ -87,6 +87,7 @@ final class ClusterRestoreSteps {
     private final ClusterRestorePlan plan;
     private final Supplier<OriginRecord> finished;
     private final long nextProducerId;
+    private final long wallMs;
     private final LongSupplier random;
     private final Deque<Step> due = new ArrayDeque<>();
     private final List<String> notes = new ArrayList<>();
@@ -101,11 +102,13 @@ final class ClusterRestoreSteps {
             ClusterRestorePlan plan,
             Supplier<OriginRecord> finished,
             long nextProducerId,
+            long wallMs,
             LongSupplier random) {
         this.backup = backup;
         this.plan = plan;
         this.finished = finished;
         this.nextProducerId = nextProducerId;
+        this.wallMs = wallMs;
         this.random = random;
     }
 
@@ -232,9 +235,9 @@ final class ClusterRestoreSteps {
         ToLongFunction<PartitionId> reached = backup.reachedOffsets();
         return topics.stream()
                 .filter(topic -> RestoreMetadataCommandHandler.isNew(image, topic.id()))
-                .map(topic -> jumpCount == 0
-                        ? topic.shape()
-                        : OffsetGapPlanner.afterUploads(image, topic.shape(), reached, jumpCount))
+                .map(topic -> topic.resumedAt(
+                        image.supports(Feature.RESTORE_HOLDS) && !topic.logs().isEmpty() ? wallMs : 0))
+                .map(shape -> jumpCount == 0 ? shape : OffsetGapPlanner.afterUploads(image, shape, reached, jumpCount))
                 .toList();
     }
 

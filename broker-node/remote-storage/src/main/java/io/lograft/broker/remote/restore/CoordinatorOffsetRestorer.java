@@ -91,7 +91,7 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
         return command(saved, new QueuePartitionAdminOperation.Describe())
                 .thenCompose(present -> present.status().isStarted()
                         ? completedFuture(present)
-                        : command(saved, new QueuePartitionAdminOperation.Reset(saved.offset())));
+                        : command(saved, new QueuePartitionAdminOperation.Reset(saved.unfinished())));
     }
 
     private CompletableFuture<QueueAdminResult> command(

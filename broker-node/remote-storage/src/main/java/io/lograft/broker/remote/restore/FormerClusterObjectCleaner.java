@@ -150,7 +150,7 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         return context.bucket()
                 .downloads()
                 .storedManifest(pointer.manifestKey())
-                .thenCompose(manifest -> removeNamed(manifest.entries(), unnamed))
+                .thenCompose(manifest -> removeNamed(manifest.referencedEntries(), unnamed))
                 .thenCompose(done -> delete(unnamed.keySet().stream()));
     }
 

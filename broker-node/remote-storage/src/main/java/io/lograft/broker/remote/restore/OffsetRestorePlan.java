@@ -33,12 +33,15 @@ final class OffsetRestorePlan {
         this.extents = extents;
         List<TopicRecord> topics =
                 planned.stream().map(topic -> topic.shape().topic()).toList();
+        SkippedRecordReport skipped = new SkippedRecordReport(backup, topics, extents);
         backup.point()
                 .content()
                 .ifPresentOrElse(
-                        point -> continueAt(point, topics),
-                        () -> continueAt(new LegacyOffsetRestorePlan(
-                                backup.image(), backup.groups(), backup.queues(), topics, extents)));
+                        point -> continueAt(point, topics, skipped),
+                        () -> continueAt(
+                                new LegacyOffsetRestorePlan(
+                                        backup.image(), backup.groups(), backup.queues(), topics, extents),
+                                skipped));
         for (String group : groups.keySet()) {
             if (queues.remove(group) != null) {
                 notes.add("queue " + group + " is not restored, because a consumer group has its name");
@@ -48,7 +51,8 @@ final class OffsetRestorePlan {
         queues.replaceAll((queue, offsets) -> withStarts(queue, offsets, id -> true));
     }
 
-    private void continueAt(RestorePoint point, List<TopicRecord> topics) {
+    private void continueAt(RestorePoint point, List<TopicRecord> topics, SkippedRecordReport skipped) {
+        notes.addAll(skipped.ofPoint(point));
         // A consumer without an offset may begin at the end, and would skip a partition whose records are all newer.
         Predicate<PartitionId> isNewer =
                 id -> extents.get(id).hasRecords() && !point.ends().containsKey(id);
@@ -74,9 +78,14 @@ final class OffsetRestorePlan {
         }
     }
 
-    private void continueAt(LegacyOffsetRestorePlan stages) {
-        groups.putAll(stages.groups());
-        queues.putAll(stages.queues());
+    private void continueAt(LegacyOffsetRestorePlan stages, SkippedRecordReport skipped) {
+        List<BackedUpGroupOffset> ofGroups =
+                stages.groups().values().stream().flatMap(List::stream).toList();
+        List<BackedUpGroupOffset> ofQueues =
+                stages.queues().values().stream().flatMap(List::stream).toList();
+        notes.addAll(skipped.ofReaders(ofGroups, ofQueues));
+        groups.putAll(restorable(ofGroups));
+        queues.putAll(restorable(ofQueues));
         atRisk.addAll(stages.atRisk());
         notes.addAll(stages.notes());
     }
@@ -88,11 +97,13 @@ final class OffsetRestorePlan {
                 .toList());
     }
 
-    /** Retention may have passed an offset since, and a topic without uploads is empty. A consumer would reset such an offset. */
+    /**
+     * The records at an offset may be gone, and a topic without uploads is empty. A consumer would reset such an
+     * offset.
+     */
     private BackedUpGroupOffset inRange(BackedUpGroupOffset saved) {
         RemoteExtent extent = extents.get(saved.partition());
-        long offset = Math.clamp(saved.offset(), extent.startOffset(), extent.endOffset());
-        return new BackedUpGroupOffset(saved.group(), saved.partition(), offset, saved.metadata());
+        return saved.with(saved.unfinished().from(extent.startOffset()).upTo(extent.endOffset()));
     }
 
     /** Adds the first offsets of the other partitions of the topics that it reads. */

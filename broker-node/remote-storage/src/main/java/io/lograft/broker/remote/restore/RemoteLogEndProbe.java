@@ -71,7 +71,8 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
         long newestBase = newest.isEmpty() ? 0 : newest.getLast().baseOffset();
         String laterGenerationsEnd = keyBefore(manifest.generation() + LATER_GENERATIONS);
         List<RemoteObject> samples = Stream.concat(
-                        Stream.of(entries.getFirst()),
+                        Stream.concat(
+                                manifest.held().entries().reversed().stream().limit(1), Stream.of(entries.getFirst())),
                         entries.reversed().stream().filter(RemoteObject::isPage).limit(1))
                 .filter(this::isOwn)
                 .toList();
@@ -79,7 +80,7 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
         CompletableFuture<List<Listed>> generations = listUntil(
                 around.getLast().key(), new ArrayList<>(around), last -> last.compareTo(laterGenerationsEnd) > 0);
         CompletableFuture<List<Listed>> tail = listUntil(keyBefore(newestBase), new ArrayList<>(), last -> false);
-        CompletableFuture<List<Boolean>> areIntact = AsyncLoops.each(samples, 2, this::isIntact);
+        CompletableFuture<List<Boolean>> areIntact = AsyncLoops.each(samples, 2, bucket.downloads()::isPresent);
         return CompletableFuture.allOf(generations, tail, areIntact).thenApply(all -> {
             List<Listed> keys = Stream.concat(generations.join().stream(), tail.join().stream())
                     .distinct()
@@ -124,16 +125,6 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
     /** The other entries are those of a cluster that this one was restored from. */
     private boolean isOwn(RemoteObject entry) {
         return entry.key().startsWith(prefix());
-    }
-
-    private CompletableFuture<Boolean> isIntact(RemoteObject entry) {
-        if (entry.isPage()) {
-            return RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
-                    .thenApply(Optional::isPresent);
-        }
-        // Of the two bytes, an object of the right size has only the first.
-        return RemoteObjectDownloader.unlessLost(bucket.store().get(entry.key(), entry.storedBytes() - 1, 2))
-                .thenApply(end -> end.isPresent() && end.get().length == 1);
     }
 
     /** Returns the first listing after a key that has a manifest, or an empty list. */

@@ -9,6 +9,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A partition's log in remote storage, as a restore finds it by listing the bucket rather than from the metadata.
@@ -30,6 +31,15 @@ record RestorableRemoteLog(
 
     PartitionId id() {
         return pointer.id();
+    }
+
+    CompletableFuture<RemoteManifest> manifest(RestoreBucketLister bucket) {
+        return rebuilt.map(CompletableFuture::completedFuture)
+                .orElseGet(() -> bucket.downloads().manifestDespiteLostPages(pointer.manifestKey()));
+    }
+
+    RestorableRemoteLog withExtentOf(RemoteManifest manifest) {
+        return new RestorableRemoteLog(manifest.pointer(pointer.manifestKey()), topic, missing, isVerified, rebuilt);
     }
 
     /** Returns the epoch of the leader that wrote the manifest. */

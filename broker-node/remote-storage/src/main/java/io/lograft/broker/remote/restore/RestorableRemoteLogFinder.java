@@ -148,7 +148,13 @@ record RestorableRemoteLogFinder(
 
     private static RemoteManifest withoutObjects(RemoteManifest manifest) {
         return new RemoteManifest(
-                manifest.id(), manifest.generation(), manifest.topic(), manifest.extent(), 0, List.of());
+                manifest.id(),
+                manifest.generation(),
+                manifest.topic(),
+                manifest.extent(),
+                0,
+                List.of(),
+                manifest.held());
     }
 
     /** An object of a backup may have missed a tombstone, or be part of a new upload of the whole log. So none is added. */
@@ -301,8 +307,8 @@ record RestorableRemoteLogFinder(
                             Math.min(wallMs, Math.max(1, before.extent().uploadedMs())),
                             wallMs),
                     epochs);
-            RemoteManifest manifest =
-                    new RemoteManifest(before.id(), before.generation() + 1, before.topic(), extent, 0, entries);
+            RemoteManifest manifest = new RemoteManifest(
+                    before.id(), before.generation() + 1, before.topic(), extent, 0, entries, before.held());
             RemoteObjectKeys keys = new RemoteObjectKeys(
                     RemoteObjectKeys.ofPartition(saved.clusterId(), before.id()),
                     Math.toIntExact(RemoteObjectChainSelector.epochOf(last)));

@@ -29,11 +29,13 @@ final class RestoreManifestCopier {
 
     private final RestoreContext context;
     private final RestorableRemoteLogFinder finder;
+    private final HeldRecordRecovery heldRecords;
     private final AtomicReference<CompletableFuture<?>> lastCopy = new AtomicReference<>(completedFuture(null));
 
-    RestoreManifestCopier(RestoreContext context, RestorableRemoteLogFinder finder) {
+    RestoreManifestCopier(RestoreContext context, RestorableRemoteLogFinder finder, HeldRecordRecovery heldRecords) {
         this.context = context;
         this.finder = finder;
+        this.heldRecords = heldRecords;
     }
 
     /** The pointer to the copy; empty if the source has given up its objects since the plan was made. */
@@ -52,11 +54,8 @@ final class RestoreManifestCopier {
 
     private CompletableFuture<RemoteLogRecord> copy(
             RestorableRemoteLog log, List<Listed> listed, RemoteObjectKeys keys) {
-        CompletableFuture<RemoteManifest> source = log.rebuilt()
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> context.bucket()
-                        .downloads()
-                        .manifestDespiteLostPages(log.pointer().manifestKey()));
+        CompletableFuture<RemoteManifest> source =
+                log.manifest(context.bucket()).thenCompose(heldRecords::applyTo);
         return source.thenCompose(manifest -> copyEntries(
                         manifest.entries(), entriesToCopy(log, manifest, listed), keys)
                 .thenCompose(entries -> {

@@ -95,7 +95,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
                 .manifestDespiteLostPages(key)
                 .thenCompose(manifest -> missingUnder(
                                 bucket,
-                                manifest.entries(),
+                                manifest.referencedEntries(),
                                 RestoreBucketLister.PARTITION_REQUESTS_MAX,
                                 directory,
                                 sizes,

@@ -98,7 +98,10 @@ final class RestoreRig {
         save(
                 broker,
                 new RestorePoint(
-                        ofKind.apply(BackupObjectKeys.GROUPS), ofKind.apply(BackupObjectKeys.QUEUES), new TreeMap<>()));
+                        ofKind.apply(BackupObjectKeys.GROUPS),
+                        ofKind.apply(BackupObjectKeys.QUEUES),
+                        new TreeMap<>(),
+                        new TreeMap<>()));
     }
 
     static void save(TieredBroker broker, RestorePoint point) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.metadata.command.MetadataRecord;
@@ -13,11 +14,16 @@ import io.lograft.metadata.command.RemoteExtent;
  * @param isBackup whether the uploaded objects are a backup of a compacted log, which clients do not read
  */
 public record RemoteLogConfigAndRange(
-        TopicTieredStorageConfig config, RemoteOffsetRange span, long sizeBytes, boolean isBackup) {
-    public static final RemoteLogConfigAndRange NONE =
-            new RemoteLogConfigAndRange(TopicTieredStorageConfig.DEFAULTS, RemoteOffsetRange.NONE, 0, false);
+        TopicTieredStorageConfig config,
+        RemoteOffsetRange span,
+        long sizeBytes,
+        boolean isBackup,
+        RestoreHoldConfig restoreHold) {
+    public static final RemoteLogConfigAndRange NONE = new RemoteLogConfigAndRange(
+            TopicTieredStorageConfig.DEFAULTS, RemoteOffsetRange.NONE, 0, false, RestoreHoldConfig.NONE);
 
-    public static RemoteLogConfigAndRange of(TopicTieredStorageConfig config, MetadataRecord.RemoteLogRecord pointer) {
+    public static RemoteLogConfigAndRange of(
+            TopicTieredStorageConfig config, MetadataRecord.RemoteLogRecord pointer, RestoreHoldConfig restoreHold) {
         RemoteExtent extent = pointer.extent();
         RemoteOffsetRange span = new RemoteOffsetRange(
                 pointer.manifestKey(),
@@ -25,7 +31,8 @@ public record RemoteLogConfigAndRange(
                 extent.endOffset(),
                 extent.maxTimestampMs(),
                 extent.epochs());
-        RemoteLogConfigAndRange spec = new RemoteLogConfigAndRange(config, span, extent.sizeBytes(), extent.isBackup());
+        RemoteLogConfigAndRange spec =
+                new RemoteLogConfigAndRange(config, span, extent.sizeBytes(), extent.isBackup(), restoreHold);
         return spec.equals(NONE) ? NONE : spec;
     }
 

@@ -6,6 +6,7 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SourceLogState;
@@ -222,7 +223,9 @@ public final class ReplicaRemoteStorage {
      * {@link ReplicaRuntime#deleteRecords}.
      */
     void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {
-        if (isStopped || cleanup == null || !spec.isTiered(cleanup)) {
+        if (isStopped
+                || cleanup == null
+                || !(spec.isTiered(cleanup) || spec.restoreHold().holdMs() > 0)) {
             requests.delete(beforeOffset, timeoutMs, callback);
             return;
         }
@@ -250,7 +253,7 @@ public final class ReplicaRemoteStorage {
 
     private void tryComplete(WaitingDeletion deletion, long nowMs) {
         PartitionLog log = partition.log();
-        if (!replica.isLeader() || !spec.isTiered(cleanup) || deletion.beforeOffset() <= log.firstOffset()) {
+        if (!replica.isLeader() || !awaitsStore(deletion.beforeOffset())) {
             requests.delete(
                     deletion.beforeOffset(),
                     Math.max(0, deletion.deadlineMs() - nowMs),
@@ -264,10 +267,19 @@ public final class ReplicaRemoteStorage {
             deletion.callback()
                     .accept(PendingProduceAndDeleteTracker.refusedDeletion(
                             ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
-                            "the start " + deletion.beforeOffset() + " was not recorded in remote storage in time"));
+                            "the start " + deletion.beforeOffset() + " was not recorded in remote storage in time"
+                                    + (spec.restoreHold().holdMs() > 0 && deletion.beforeOffset() > spec.endOffset()
+                                            ? "; the records before it are uploaded first, unless remote.restore.hold.ms is 0"
+                                            : "")));
         } else {
             deletions.add(deletion);
         }
+    }
+
+    /** A tiered log waits for its new start. A compacted log waits until a restore point can keep the records. */
+    private boolean awaitsStore(long beforeOffset) {
+        return beforeOffset > partition.log().firstOffset()
+                && (spec.isTiered(cleanup) || (spec.restoreHold().holdMs() > 0 && beforeOffset > spec.endOffset()));
     }
 
     void stop() {
@@ -302,13 +314,24 @@ public final class ReplicaRemoteStorage {
                 log.retained(),
                 log.compactionCheckpoint(),
                 log.compactionReach(),
-                deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max),
+                deletions.stream()
+                        .mapToLong(WaitingDeletion::beforeOffset)
+                        .reduce(
+                                Math.max(wantedStartOffset, spec.isTiered(cleanup) ? 0 : retention.awaitedUploadEnd()),
+                                Math::max),
                 cleanup,
                 spec.config(),
                 retention.isClockSound(),
                 retention.hold.heldFrom(),
                 log.appendTimes(),
-                log.segmentMs());
+                log.segmentMs(),
+                spec.restoreHold().holdMs(),
+                retention.restorePoint());
+    }
+
+    /** Tells the leader of an epoch what the newest saved restore point needs, so that it can delete the rest. */
+    public void restorePointSaved(int leaderEpoch, RestorePointNeeds needs) {
+        retention.savedPoint = new RetentionEnforcer.SavedPoint(leaderEpoch, needs);
     }
 
     public long localStartOffset() {

@@ -3,6 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -26,6 +27,17 @@ final class RetentionEnforcer {
     /** Set by any thread. */
     volatile RetentionHold hold = RetentionHold.NONE;
 
+    /** What a restore point needs, as the leader of one epoch was told. */
+    record SavedPoint(int leaderEpoch, RestorePointNeeds needs) {}
+
+    /** Set by any thread. */
+    volatile SavedPoint savedPoint = new SavedPoint(-1, RestorePointNeeds.ALL);
+
+    /** The expired records of a compacted log below this offset wait for their upload. It is 0 if none does. */
+    private long awaitedUploadEnd;
+
+    private long awaitedSinceMs;
+
     RetentionEnforcer(ReplicaContext partition, CleanupConfig config, RetentionSchedule schedule) {
         this.partition = partition;
         this.schedule = schedule;
@@ -39,6 +51,7 @@ final class RetentionEnforcer {
     void reconfigure(CleanupConfig newer, RemoteLogConfigAndRange uploaded, int newLeaderEpoch) {
         if (newLeaderEpoch != leaderEpoch || localRetentionMs(newer, uploaded) != localRetentionMs(config, remote)) {
             leaderEpoch = newLeaderEpoch;
+            awaitedUploadEnd = 0;
             overdue.reset();
             nextSearchMs = partition.loop().clock().nowMs();
         }
@@ -57,6 +70,16 @@ final class RetentionEnforcer {
     /** Returns false if the clock cannot be trusted, which suspends time-based deletion. */
     boolean isClockSound() {
         return schedule.isClockSound().getAsBoolean();
+    }
+
+    RestorePointNeeds restorePoint() {
+        SavedPoint last = savedPoint;
+        RestorePointNeeds needs = last.leaderEpoch() == leaderEpoch ? last.needs() : RestorePointNeeds.ALL;
+        return remote.restoreHold().keepsUnread(partition.loop().clock().wallMs()) ? needs : needs.withoutUnread();
+    }
+
+    long awaitedUploadEnd() {
+        return awaitedUploadEnd;
     }
 
     /** Applies the retention policy, once in each interval. */
@@ -120,7 +143,17 @@ final class RetentionEnforcer {
     }
 
     private long releasedStart(PartitionLog log, long highWatermark, OptionalLong wallMs) {
-        long expired = logStart(log, config.retention(), highWatermark, wallMs);
+        // Retention by size protects the disk, so it does not wait for the readers of a restored topic.
+        long expired = onceUploaded(
+                log,
+                Math.max(
+                        logStart(
+                                log,
+                                config.retention(),
+                                Math.min(highWatermark, restorePoint().unreadFrom()),
+                                wallMs),
+                        RetentionPolicy.logStart(
+                                log.retained(), config.retention(), highWatermark, OptionalLong.empty())));
         hold.expiredBelow(expired);
         long heldFrom = hold.heldFrom();
         if (expired <= Math.max(heldFrom, log.logStartOffset())) {
@@ -128,6 +161,22 @@ final class RetentionEnforcer {
         }
         nextCheckMs = partition.loop().clock().nowMs();
         return logStart(log, config.retention(), heldFrom, wallMs);
+    }
+
+    /** Limits a compacted log's new start to the end of its backup, where a restore point can keep the records. */
+    private long onceUploaded(PartitionLog log, long expired) {
+        long holdMs = remote.restoreHold().holdMs();
+        long uploadedEnd = Math.max(remote.endOffset(), log.logStartOffset());
+        if (holdMs == 0 || expired <= uploadedEnd) {
+            awaitedUploadEnd = 0;
+            return expired;
+        }
+        long nowMs = partition.loop().clock().nowMs();
+        if (awaitedUploadEnd <= uploadedEnd) {
+            awaitedUploadEnd = expired;
+            awaitedSinceMs = nowMs;
+        }
+        return nowMs - awaitedSinceMs < holdMs ? uploadedEnd : expired;
     }
 
     private long logStart(PartitionLog log, RetentionConfig retention, long endOffset, OptionalLong wallMs) {

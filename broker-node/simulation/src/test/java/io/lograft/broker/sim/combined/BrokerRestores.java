@@ -70,7 +70,7 @@ final class BrokerRestores {
                 new RestorePointWriter.PointSources(
                         session::barrier,
                         (leader, asked) -> new RestorePointPeerClient(peers)
-                                .query(leader, asked)
+                                .query(leader, run.mistake().forLeaders(asked))
                                 .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
                         schemas),
                 legacy,

@@ -63,6 +63,8 @@ final class ClusterLoss {
                 .filter(partition ->
                         lost.image().remote().log(partition).extent().hasRecords())
                 .filter(partition -> !run.ledger().isCompactedBeyondUploads(partition))
+                .filter(partition ->
+                        !run.ledger().kind(partition).equals(run.topics().input().topic))
                 .toList();
         if (partitions.isEmpty()) {
             return;
@@ -74,6 +76,7 @@ final class ClusterLoss {
                         .filter(key -> key.endsWith(RemoteObjectKeys.MANIFEST))
                         .toList();
         world.trace(() -> "LOST " + manifests);
+        run.ledger().manifestsLost(partition);
         run.tally().count(Tally.Event.MANIFEST_LOST);
         manifests.forEach(run.objects().objects::remove);
     }

@@ -43,6 +43,7 @@ import io.lograft.broker.remote.runtime.RemoteUploadQueue;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.EffectiveSettingResolver;
@@ -341,6 +342,18 @@ final class CombinedBroker {
 
     CompletableFuture<Fetched> fetch(PartitionId partition, FetchStartPosition start) {
         return Fetched.by(reader, partition, start, process::serve);
+    }
+
+    /** The result is empty if this broker has no replica, or is busy. */
+    CompletableFuture<Optional<ReplicaEffect.CompleteDeletion>> deleteRecords(
+            PartitionId partition, long beforeOffset) {
+        CompletableFuture<Optional<ReplicaEffect.CompleteDeletion>> answer = new CompletableFuture<>();
+        boolean isTaken = member.registry()
+                .find(partition)
+                .filter(replica -> replica.deleteRecords(
+                        beforeOffset, PRODUCE_TIMEOUT_MS, done -> answer.complete(Optional.of(done))))
+                .isPresent();
+        return isTaken ? answer : CompletableFuture.completedFuture(Optional.empty());
     }
 
     /** The partition's end, as a client would be told it. */

@@ -42,6 +42,10 @@ enum CombinedMistake {
     TAIL_NOT_AWAITED(Invariant.DELETION_LOSES_NOTHING),
     /** Positions are saved without waiting until the results that they stand for are uploaded. */
     POINT_AWAITS_NO_RESULTS(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
+    /** A restore point does not keep the input that a stage deletes after it. */
+    PURGED_INPUT_NOT_HELD(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
+    /** The retention of a restored topic does not wait for its groups. */
+    RESTORED_INPUT_EXPIRES_UNREAD(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
     /** A dead letter names its record by the topic's name and the offset alone. */
     LETTERS_NAME_ONLY_THE_OFFSET(Invariant.SETTLED_IS_FINAL);
 
@@ -96,6 +100,25 @@ enum CombinedMistake {
                         ? new RestorePointBuilder.PartitionResponse(answer.partition(), List.of(), Set.of(), 0, 0, 0)
                         : answer)
                 .toList();
+    }
+
+    boolean holdsRecordsOf(String topic, CombinedTopics.Input input) {
+        return this != PURGED_INPUT_NOT_HELD || !input.isPurged() || !topic.equals(input.topic);
+    }
+
+    /** The queries of the writer of restore points, as the leaders get them. */
+    List<RestorePointBuilder.PartitionQuery> forLeaders(List<RestorePointBuilder.PartitionQuery> real) {
+        return this != RESTORED_INPUT_EXPIRES_UNREAD
+                ? real
+                : real.stream()
+                        .map(query -> new RestorePointBuilder.PartitionQuery(
+                                query.partition(),
+                                query.leaderEpoch(),
+                                query.uploadBelow(),
+                                query.saved()
+                                        .map(needs -> new RestorePointBuilder.Announcement(
+                                                needs.startOffset(), Long.MAX_VALUE))))
+                        .toList();
     }
 
     /** The steps of a redrive. */

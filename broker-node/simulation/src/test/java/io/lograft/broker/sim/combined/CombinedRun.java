@@ -50,7 +50,7 @@ final class CombinedRun {
                 world.between(4_000, 15_000),
                 86_400_000);
         this.ledger = new Ledger(this);
-        this.topics = new CombinedTopics(world);
+        this.topics = new CombinedTopics(world, mistake);
         this.schemas = new SchemaUsers(this);
         this.parts = List.of(
                 new TopicOperator(this),
@@ -58,6 +58,7 @@ final class CombinedRun {
                 new TransactionalWriters(this),
                 new ExactlyOnceStage(this),
                 new GroupConsumers(this),
+                new PurgingStage(this),
                 new QueueWork(this),
                 new Mirroring(this),
                 schemas,

@@ -26,14 +26,47 @@ final class CombinedTopics {
     /** Tiered. The queue writes it. */
     static final String DEAD_LETTERS = "dlq.work";
 
+    /** Tiered. One stage reads it, and deletes what it has read or loses it to a short retention. */
+    static final String REPARTITION = "repartition";
+
+    /** Compacted, with tombstones that expire soon. One stage reads it, and may delete what it has read. */
+    static final String CHANGELOG = "changelog";
+
     /** Those that producers write, and that an operator deletes. */
     static final List<String> OF_PRODUCERS = List.of(ORDERS, RESULTS, PRICES, JOBS);
 
     private final SimWorld world;
     private long lastId;
 
-    CombinedTopics(SimWorld world) {
+    private final CombinedMistake mistake;
+    private final Input input;
+
+    /** What removes the input of the {@link PurgingStage} in a run. */
+    enum Input {
+        PURGED(REPARTITION),
+        EXPIRING(REPARTITION),
+        COMPACTED(CHANGELOG),
+        COMPACTED_AND_PURGED(CHANGELOG);
+
+        final String topic;
+
+        Input(String topic) {
+            this.topic = topic;
+        }
+
+        boolean isPurged() {
+            return this == PURGED || this == COMPACTED_AND_PURGED;
+        }
+    }
+
+    Input input() {
+        return input;
+    }
+
+    CombinedTopics(SimWorld world, CombinedMistake mistake) {
         this.world = world;
+        this.mistake = mistake;
+        this.input = Input.values()[world.between(0, Input.values().length - 1)];
     }
 
     /** Unique in the run, and the same in each run of the seed. */
@@ -50,7 +83,7 @@ final class CombinedTopics {
 
     /** Returns false if that is not possible yet. */
     boolean createMissing(CombinedCluster cluster) {
-        return Stream.concat(OF_PRODUCERS.stream(), Stream.of(DEAD_LETTERS))
+        return Stream.concat(OF_PRODUCERS.stream(), Stream.of(DEAD_LETTERS, input.topic))
                 .allMatch(name -> cluster.image().topic(name).isPresent() || create(cluster, name));
     }
 
@@ -80,19 +113,29 @@ final class CombinedTopics {
             // The results lag behind their input, unless a restore point asks for them.
             settings.put("remote.upload.interval.ms", Integer.toString(world.between(6_000, 20_000)));
         }
-        if (name.equals(PRICES)) {
-            settings.put("cleanup.policy", "compact");
+        // Without a hold, the tombstones of the prices expire within a run.
+        if (name.equals(PRICES) || !mistake.holdsRecordsOf(name, input)) {
+            settings.put("remote.restore.hold.ms", "0");
+        }
+        if (isCompacted(name)) {
+            settings.put("cleanup.policy", name.equals(CHANGELOG) && input.isPurged() ? "compact,delete" : "compact");
             settings.put("min.cleanable.dirty.ratio", "0." + world.between(0, 5));
-            settings.put("delete.retention.ms", Integer.toString(world.between(0, 4_000)));
+            settings.put("delete.retention.ms", Integer.toString(world.between(0, name.equals(PRICES) ? 4_000 : 200)));
         } else {
             settings.put("local.retention.bytes", Integer.toString(world.between(1, 4_000)));
         }
         if (name.equals(DEAD_LETTERS)) {
             settings.put("errors.deadletterqueue.group.enable", "true");
+        } else if (name.equals(input.topic)) {
+            settings.put("retention.bytes", input == Input.EXPIRING ? "1000" : "-1");
         } else if (!name.equals(PRICES) && world.chance(0.3)) {
             settings.put("retention.bytes", Integer.toString(world.between(1_000, 6_000)));
         }
         return settings;
+    }
+
+    static boolean isCompacted(String name) {
+        return name.equals(PRICES) || name.equals(CHANGELOG);
     }
 
     static List<PartitionId> partitions(TopicImage topic) {

@@ -38,7 +38,7 @@ final class ExactlyOnceStage implements CombinedPart {
         cluster = in;
 
         producer = new TransactionalClient(cluster, GROUP);
-        reader = new GroupReader(cluster, GROUP, hasEpochs, results::has);
+        reader = new GroupReader(cluster, GROUP, CombinedTopics.ORDERS, hasEpochs, results::has, results::hasLost);
         next();
     }
 

@@ -58,7 +58,12 @@ final class GroupConsumers implements CombinedPart {
             cluster = in;
             producer = new PlainProducer(cluster);
             reader = new GroupReader(
-                    cluster, group, isStage(), isStage() ? results::has : write -> processed.get(write.id));
+                    cluster,
+                    group,
+                    CombinedTopics.ORDERS,
+                    isStage(),
+                    isStage() ? results::has : write -> processed.get(write.id),
+                    write -> isStage() && results.hasLost(write));
             next();
         }
 

@@ -18,17 +18,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Reads the orders for a group, from its committed offsets on, and requires that these skip nothing.
+ * Reads a topic for a group, from its committed offsets on, and requires that these skip nothing.
  */
 final class GroupReader {
     private final CombinedCluster cluster;
     private final CombinedRun run;
     private final CombinedClient client;
     private final String group;
+    private final String topic;
     private final boolean hasEpochs;
     private final Predicate<Write> isProcessed;
+    private final Predicate<Write> hasLostResult;
     private final Map<PartitionId, Place> places = new HashMap<>();
     /** The last acknowledged commit of each partition. */
     private final Map<PartitionId, Place> commits = new HashMap<>();
@@ -42,8 +45,19 @@ final class GroupReader {
     /** Records, and the commit that follows them. */
     record Polled(List<SeenRecord> records, Commit commit) {}
 
-    /** {@code isProcessed} is true for a record that the group may have processed, in any cluster. */
-    GroupReader(CombinedCluster cluster, String group, boolean hasEpochs, Predicate<Write> isProcessed) {
+    /**
+     * {@code isProcessed} is true for a record that the group may have processed, in any cluster. One that {@code
+     * hasLostResult} must be read again, even if it was deleted.
+     */
+    GroupReader(
+            CombinedCluster cluster,
+            String group,
+            String topic,
+            boolean hasEpochs,
+            Predicate<Write> isProcessed,
+            Predicate<Write> hasLostResult) {
+        this.topic = topic;
+        this.hasLostResult = hasLostResult;
         this.cluster = cluster;
         this.run = cluster.run();
         this.client = new CombinedClient(cluster);
@@ -54,7 +68,7 @@ final class GroupReader {
 
     /** Reads the next partition. The answer is empty if there is nothing to commit. */
     void poll(Consumer<Optional<Polled>> answer) {
-        List<Incarnation> partitions = cluster.partitions(CombinedTopics.ORDERS);
+        List<Incarnation> partitions = cluster.partitions(topic);
         if (partitions.isEmpty()) {
             answer.accept(Optional.empty());
             return;
@@ -81,7 +95,7 @@ final class GroupReader {
 
     /** True if the last poll of each partition has found nothing more, and no transaction was open there. */
     boolean isAtEnd() {
-        return atEnd.containsAll(cluster.partitions(CombinedTopics.ORDERS));
+        return atEnd.containsAll(cluster.partitions(topic));
     }
 
     private void fetchOffsets(Consumer<Optional<GroupReply.Offsets>> answer) {
@@ -109,9 +123,21 @@ final class GroupReader {
             }
             CommittedOffset offset =
                     reply.get().offsets().getOrDefault(partition.id(), new CommittedOffset(0, -1, "", 0));
+            if (cluster.number() > 1 && !reply.get().offsets().containsKey(partition.id()) && expires(partition)) {
+                run.ledger().hasNoOffset(group, partition.id());
+            }
             requireKept(partition, offset.offset());
             read(new Place(partition, offset.offset(), hasEpochs ? offset.leaderEpoch() : -1), answer);
         });
+    }
+
+    private boolean expires(Incarnation partition) {
+        return !cluster.image()
+                .topic(partition.id().topic())
+                .orElseThrow()
+                .configs()
+                .get("retention.bytes")
+                .equals("-1");
     }
 
     private void requireKept(Incarnation partition, long offset) {
@@ -168,7 +194,12 @@ final class GroupReader {
     }
 
     private void requireProcessed(Incarnation partition, long below) {
-        run.ledger().kept(partition.id()).stream()
+        Ledger ledger = run.ledger();
+        Stream<Write> deletedSince = ledger.sent(partition.id()).stream()
+                .filter(write -> ledger.isProtected(group, partition.id())
+                        && ledger.survives(write)
+                        && hasLostResult.test(write));
+        Stream.concat(ledger.kept(partition.id()).stream(), deletedSince)
                 .filter(write -> write.offset < below && !isProcessed.test(write))
                 .findFirst()
                 .ifPresent(write -> run.fail(
@@ -182,6 +213,14 @@ final class GroupReader {
 
         private Commit(Place place) {
             this.place = place;
+        }
+
+        PartitionId partition() {
+            return place.partition().id();
+        }
+
+        long offset() {
+            return place.offset();
         }
 
         String group() {

@@ -58,6 +58,12 @@ final class Ledger {
         final Map<String, Long> promisedOffsets = new HashMap<>();
 
         long start;
+        /** The records below are deleted on request, or about to be. */
+        long purgedBelow;
+        /** The groups that a restore need not give the input of their lost results. */
+        final Set<String> unprotectedGroups = new HashSet<>();
+
+        boolean hasLostManifests;
         int leaderEpoch;
         long uploadedEnd;
         long compactedBelow;
@@ -128,6 +134,27 @@ final class Ledger {
         }
     }
 
+    void purges(PartitionId partition, long beforeOffset) {
+        history(partition).purgedBelow = Math.max(history(partition).purgedBelow, beforeOffset);
+    }
+
+    /** The group has come back without an offset, so retention does not wait for it. */
+    void hasNoOffset(String group, PartitionId partition) {
+        history(partition).unprotectedGroups.add(group);
+    }
+
+    void manifestsLost(PartitionId partition) {
+        history(partition).hasLostManifests = true;
+    }
+
+    /** True if the group must get each input again whose result a restore has lost, also if it was deleted since. */
+    boolean isProtected(String group, PartitionId partition) {
+        History history = history(partition);
+        return !history.hasLostManifests
+                && !history.unprotectedGroups.contains(group)
+                && !isForfeited(partition.topic());
+    }
+
     // ---- what the cluster does
 
     void compacts(PartitionId partition, long end) {
@@ -165,6 +192,7 @@ final class Ledger {
                     requireUploads(partition, end);
 
                     cut(partition, new Cut(epoch, end));
+                    restoredFrom(partition, extent.startOffset());
                 } else if (end > history(partition).uploadedEnd) {
                     run.tally().count(Tally.Event.UPLOAD_COMMITTED);
                 }
@@ -175,8 +203,19 @@ final class Ledger {
         }
     }
 
+    private void restoredFrom(PartitionId partition, long start) {
+        if (start < start(partition)) {
+            run.tally().count(Tally.Event.DELETED_RECORDS_RESTORED);
+            history(partition).start = start;
+        }
+    }
+
     /** Retention may take records only while those after them fill it. */
     private void expire(TopicImage topic, PartitionId partition, long start) {
+        if (start > start(partition) && start <= history(partition).purgedBelow) {
+            run.tally().count(Tally.Event.INPUT_PURGED);
+            history(partition).start = start;
+        }
         if (start <= start(partition) || isCompacted(partition)) {
             return;
         }
@@ -250,7 +289,7 @@ final class Ledger {
     }
 
     boolean isCompacted(PartitionId partition) {
-        return kind(partition).equals(CombinedTopics.PRICES);
+        return CombinedTopics.isCompacted(kind(partition));
     }
 
     Write write(int id) {

@@ -13,6 +13,7 @@ import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimProcess;
@@ -151,12 +152,12 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     @Override
-    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
+    public CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition) {
         return overGrpc().queueStart(queue, partition);
     }
 
     @Override
-    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts) {
+    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, UnfinishedQueueRecords> starts) {
         return overGrpc().resetQueue(queue, starts);
     }
 

@@ -19,7 +19,11 @@ final class PlainWriters implements CombinedPart {
 
     @Override
     public void begin(CombinedCluster cluster) {
-        List<String> topics = List.of(CombinedTopics.ORDERS, CombinedTopics.PRICES, CombinedTopics.JOBS);
+        List<String> topics = List.of(
+                CombinedTopics.ORDERS,
+                CombinedTopics.PRICES,
+                CombinedTopics.JOBS,
+                run.topics().input().topic);
         runningCount = topics.size();
         topics.forEach(topic -> new Writer(cluster, topic).next());
     }
@@ -35,12 +39,14 @@ final class PlainWriters implements CombinedPart {
         private final CombinedCluster cluster;
         private final PlainProducer producer;
         private final String topic;
-        private final int pauseMsMax = world.between(200, 800);
+        private final int pauseMsMax;
 
         Writer(CombinedCluster cluster, String topic) {
             this.cluster = cluster;
             this.producer = new PlainProducer(cluster);
             this.topic = topic;
+            // The purging stage's input has to fill several segments between two restore points.
+            this.pauseMsMax = topic.equals(run.topics().input().topic) ? 200 : world.between(200, 800);
         }
 
         void next() {

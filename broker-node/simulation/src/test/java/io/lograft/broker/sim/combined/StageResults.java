@@ -56,6 +56,14 @@ final class StageResults {
                         && !run.ledger().isLost(result));
     }
 
+    /** True if the input had a committed result, and restores have lost all of them. */
+    boolean hasLost(Write input) {
+        return !has(input)
+                && resultsOf(input)
+                        .map(Result::write)
+                        .anyMatch(result -> result.offset >= 0 && result.outcome() == Fate.Outcome.COMMITTED);
+    }
+
     private Stream<Result> resultsOf(Write input) {
         return results.getOrDefault(input.id, List.of()).stream();
     }

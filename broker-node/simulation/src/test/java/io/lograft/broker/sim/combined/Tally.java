@@ -37,6 +37,8 @@ record Tally(Map<Tally.Event, Long> counts) {
         POINT_RESTORED(30),
         OUTPUT_WRITTEN_AGAIN,
         RECORDS_EXPIRED,
+        INPUT_PURGED,
+        DELETED_RECORDS_RESTORED(30),
         READER_OVERTAKEN_BY_RETENTION(100),
         REPLICAS_HEALED(100),
         SCHEMA_REGISTERED,

@@ -89,6 +89,8 @@ final class DamagedCluster implements SimTenant {
                     "true",
                     RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
                     "3000",
+                    RemoteStorageSettingTable.RESTORE_HOLD.topicKey(),
+                    "0",
                     RemoteStorageSettingTable.LOCAL_RETENTION_BYTES.topicKey(),
                     Integer.toString(world.between(4_000, 40_000))));
         }

@@ -74,7 +74,10 @@ public final class SimTiering {
                 RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
                 Integer.toString(uploadIntervalMs),
                 RemoteStorageSettingTable.LOCAL_RETENTION_BYTES.topicKey(),
-                Integer.toString(localBytes));
+                Integer.toString(localBytes),
+                // These runs have no restore points, so each hold ends at its bound.
+                RemoteStorageSettingTable.RESTORE_HOLD.topicKey(),
+                Integer.toString(localBytes % 2 * uploadIntervalMs));
     }
 
     /** Starts the uploads of a process, and returns its source for readers. */

@@ -292,7 +292,10 @@ public final class TieringChecker {
             List<RemoteObject> objects = downloader.objects(manifest.entries()).join();
             named.add(pointer.manifestKey());
             downloader.pagesOfPages(pointer.manifestKey()).join().forEach(page -> named.add(page.key()));
-            Stream.concat(manifest.entries().stream(), objects.stream()).forEach(entry -> named.add(entry.key()));
+            Stream.concat(
+                            manifest.referencedEntries().stream(),
+                            downloader.objects(manifest.referencedEntries()).join().stream())
+                    .forEach(entry -> named.add(entry.key()));
             return objects;
         } catch (CompletionException lost) {
             throw Invariant.BUCKET_IS_WHOLE.broken(lost.getCause().getMessage());

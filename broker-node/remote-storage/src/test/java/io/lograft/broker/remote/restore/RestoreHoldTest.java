@@ -1,0 +1,354 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static io.lograft.broker.remote.TieredBroker.range;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
+import io.lograft.broker.remote.backup.RestorePointQueryHandler;
+import io.lograft.broker.remote.backup.RestorePointWriter;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
+import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.RestoreClusterRequest;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Deletions after a restore point, with the real writer, leader, uploader and restore. The test stands in for the
+ * coordinators.
+ */
+final class RestoreHoldTest {
+    private static final String URL = "s3://bucket";
+    private static final long HOLD_MS = 120_000;
+    private static final long DAY_MS = 86_400_000;
+
+    private Cluster cluster = new Cluster();
+
+    /** A broker whose only restore points are the first one and those that the test takes. */
+    private static final class Cluster {
+        final TieredBroker broker = new TieredBroker("remote.storage.enable=true", "remote.restore.hold.ms=" + HOLD_MS);
+        final List<BackedUpGroupOffset> groups = new ArrayList<>();
+        RestorePointWriter points;
+
+        void startBackups() {
+            broker.submit(new MetadataCommand.CreateTopic(
+                    new TopicId(8, 8),
+                    InternalTopic.OFFSETS.topicName(),
+                    1,
+                    1,
+                    new TreeMap<>(),
+                    new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                    0,
+                    true,
+                    false));
+            BackupContext context = RestoreRig.backupContext(broker);
+            Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> shards = () -> completedFuture(
+                    List.of(new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, 0, List.copyOf(groups))));
+            RestorePointQueryHandler parts = new RestorePointQueryHandler(
+                    broker::image, shards, broker.offsets(), broker.registry(), broker.uploads());
+            ClusterBackupRuntime backups = new ClusterBackupRuntime(
+                    context,
+                    new RestorePointWriter.PointSources(
+                            () -> completedFuture(null),
+                            (leader, asked) -> parts.handle(asked),
+                            RestoreRig.schemas(context, () -> completedFuture(null))),
+                    new LegacyOffsetBackupScheduler(context, shards, partitions -> completedFuture(Map.of())),
+                    DAY_MS);
+            backups.start();
+            points = backups.points();
+            broker.pass(3_000);
+        }
+    }
+
+    private TieredBroker broker() {
+        return cluster.broker;
+    }
+
+    private void takePointAt(long offset) {
+        cluster.groups.clear();
+        cluster.groups.add(new BackedUpGroupOffset("stage", ORDERS, offset, ""));
+        if (cluster.points == null) {
+            cluster.startBackups();
+        }
+        assertThat(broker().await(cluster.points.takeNow(30_000)))
+                .isInstanceOf(RestorePointWriter.PointOutcome.Saved.class);
+        broker().pass(3_000);
+    }
+
+    private void purge(long beforeOffset) {
+        assertThat(broker().deleteRecords(beforeOffset).code()).isEqualTo(ErrorCode.NONE);
+        assertThat(start()).isEqualTo(beforeOffset);
+    }
+
+    private long start() {
+        return broker().offset(new Position.Earliest());
+    }
+
+    /** Lets deletions and a sweep pass, and returns the first offset of the oldest object in the bucket. */
+    private long firstStoredOffset() {
+        broker().pass(75_000);
+        return RestoreRig.keys(
+                        broker(),
+                        RemoteObjectKeys.ofPartition(broker().image().clusterId(), ORDERS),
+                        RemoteObjectKeys.OBJECT)
+                .stream()
+                .mapToLong(key -> RemoteObjectKeys.parse(key).orElseThrow().number())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Loses the cluster, goes on with its restored successor, and returns the notes of the plan and of the result
+     * alike.
+     */
+    private List<String> restore(CleanupConfig cleanup) {
+        Cluster lost = cluster;
+        cluster = new Cluster();
+        TieredBroker fresh = broker();
+        fresh.clockAheadMs = lost.broker.wallMs() - fresh.wallMs();
+        fresh.dropDisk();
+        fresh.continueWith(List.of(
+                new MetadataRecord.ClusterRecord(lost.broker.image().clusterId() + "2", MetadataVersion.LATEST),
+                fresh.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
+        fresh.cleanUpBy(cleanup);
+        fresh.store.objects.putAll(lost.broker.store.objects);
+        GroupOffsetRestorer coordinators = new GroupOffsetRestorer() {
+            @Override
+            public CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> saved) {
+                cluster.groups.addAll(saved);
+                return completedFuture(null);
+            }
+
+            @Override
+            public CompletableFuture<Void> start(String queue, List<BackedUpGroupOffset> saved) {
+                return commit(queue, saved);
+            }
+        };
+        ClusterRestore restore = new ClusterRestore(
+                RestoreRig.context(fresh),
+                Optional.of(URL),
+                cleanup,
+                coordinators,
+                (saved, jumps) -> completedFuture(null));
+        RestoreClusterRequest.Builder request = RestoreClusterRequest.newBuilder()
+                .setUrl(URL + "/" + lost.broker.image().clusterId());
+        ClusterRestore.Access access = entries -> completedFuture(MetadataCommandReply.OK);
+        List<String> planned =
+                RestoreRig.outcome(fresh, restore.run(request.build(), access)).getNotesList();
+        assertThat(RestoreRig.outcome(
+                                fresh, restore.run(request.setExecute(true).build(), access))
+                        .getNotesList())
+                .isEqualTo(planned);
+        fresh.pass(8_000);
+        return planned;
+    }
+
+    private List<String> restore() {
+        return restore(TieredBroker.KEEPING_ALL);
+    }
+
+    private List<Long> readByStage() {
+        return broker().readFrom(cluster.groups.getFirst().offset());
+    }
+
+    private static CleanupConfig expiring(boolean compacts, long ms, long bytes) {
+        return new CleanupConfig(true, compacts, new RetentionConfig(ms, bytes), TieredBroker.COMPACTED.compaction());
+    }
+
+    @Test
+    void inputThatIsPurgedAfterThePointComesBackAlsoIfItWasNotUploadedYet() {
+        broker().write(20);
+        purge(5);
+        takePointAt(7);
+        for (int end = 40; end <= 100; end += 20) {
+            broker().write(20);
+            purge(end);
+            broker().reelect();
+        }
+        broker().write(200);
+        purge(300);
+        assertThat(broker().manifest().held().entries()).anyMatch(RemoteObject::isPage);
+        broker().assertSwept();
+
+        assertThat(restore()).containsExactly("records that were deleted after the restore point come back in orders");
+
+        assertThat(start()).isEqualTo(5);
+        assertThat(readByStage()).isEqualTo(range(7, 300));
+    }
+
+    @Test
+    void theNextPointMakesADeletionFinal() {
+        broker().write(100);
+        takePointAt(0);
+        purge(100);
+        takePointAt(100);
+
+        assertThat(firstStoredOffset()).isEqualTo(Long.MAX_VALUE);
+        assertThat(restore()).isEmpty();
+        assertThat(start()).isEqualTo(100);
+    }
+
+    @Test
+    void withoutANewPointEachRecordLeavesAtItsBoundAndTheRestoreCountsThem() {
+        broker().write(30);
+        takePointAt(4);
+        purge(30);
+        broker().pass(HOLD_MS - 10_000);
+        broker().write(30);
+        purge(60);
+
+        assertThat(firstStoredOffset()).isEqualTo(30);
+        assertThat(restore())
+                .contains(
+                        "group stage skips 26 records of topic orders, which remote storage no longer has",
+                        "topic orders lacks the first 30 records that it had at the restore point");
+        assertThat(readByStage()).isEqualTo(range(30, 60));
+    }
+
+    @Test
+    void aRestoreStartsAfterAHeldObjectThatIsMissing() {
+        broker().write(30);
+        takePointAt(0);
+        purge(30);
+        RemoteObject first = broker().manifest().held().entries().getFirst();
+        broker().store.objects.remove(first.key());
+
+        assertThat(restore()).anyMatch(note -> note.startsWith("group stage skips " + first.nextOffset() + " records"));
+        assertThat(readByStage()).isEqualTo(range(first.nextOffset(), 30));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 5000, -1", "false, -1, 1", "true, 5000, -1"})
+    void expiredInputOutlastsTwoRestoresUntilTheStageHasReadIt(boolean compacts, long ms, long bytes) {
+        CleanupConfig cleanup = expiring(compacts, ms, bytes);
+        broker().cleanUpBy(compacts ? TieredBroker.COMPACTED : TieredBroker.KEEPING_ALL);
+        broker().write(5);
+        takePointAt(2);
+        broker().write(3);
+        broker().cleanUpBy(cleanup);
+        broker().write(27);
+        // A changed setting makes a compacted log check its retention at once.
+        broker().pass(10_000);
+        broker().cleanUpBy(expiring(compacts, ms < 0 ? ms : ms + 1, bytes));
+        broker().pass(10_000);
+        assertThat(start()).isGreaterThan(8);
+        long end = broker().pointer().extent().endOffset();
+
+        restore(cleanup);
+        restore(cleanup);
+        takePointAt(2);
+        broker().pass(30_000);
+        assertThat(readByStage()).isEqualTo(range(2, end));
+
+        takePointAt(end);
+        broker().pass(330_000);
+        assertThat(start()).isGreaterThan(8);
+    }
+
+    @Test
+    void anUndeletedTopicKeepsItsUnreadRecordsForADay() {
+        broker().write(30);
+        takePointAt(0);
+        broker().sealTopic();
+        broker().pass(5_000);
+        broker().dropDisk();
+        RestoreRig.outcome(
+                broker(), new TopicRestore(RestoreRig.context(broker())).restore("orders", Optional.empty(), ""));
+        broker().cleanUpBy(expiring(false, 1_000, -1));
+        broker().pass(10_000);
+        takePointAt(0);
+        assertThat(broker().readFrom(0)).isEqualTo(range(0, 30));
+
+        broker().clockAheadMs = DAY_MS;
+        broker().pass(5_000);
+        assertThat(start()).isEqualTo(30);
+    }
+
+    @Test
+    void aTopicThatIsDeletedAfterThePointNamesItsReaders() {
+        broker().write(30);
+        takePointAt(10);
+        broker().sealTopic();
+        broker().pass(5_000);
+
+        assertThat(restore())
+                .singleElement()
+                .asString()
+                .contains("group stage skips 20 records of topic orders, which was deleted");
+    }
+
+    @Test
+    void whileTheStoreFailsExpiryWaitsUntilTheBound() {
+        broker().write(30);
+        takePointAt(0);
+        broker().store.refuses = call -> true;
+        broker().cleanUpBy(expiring(false, 1_000, -1));
+
+        broker().pass(HOLD_MS - 10_000);
+        assertThat(start()).isZero();
+        broker().pass(45_000);
+        assertThat(start()).isEqualTo(30);
+    }
+
+    @Test
+    void aTombstoneAfterThePointIsReadAgain() throws IOException {
+        broker().cleanUpBy(TieredBroker.COMPACTED);
+        broker().write(TieredBroker.batch(BatchOptions.plain(Compression.NONE), TieredBroker.BEGIN_MS, "gone"));
+        takePointAt(1);
+        BatchBuilder tombstone = new BatchBuilder(1024);
+        tombstone.append(TieredBroker.BEGIN_MS, "gone".getBytes(StandardCharsets.UTF_8), null);
+        broker().write(ByteBuffer.wrap(tombstone.build(BatchOptions.plain(Compression.NONE))));
+        compactThrice();
+        broker().alter("remote.upload.interval.ms=1000");
+        broker().pass(5_000);
+        broker().clockAheadMs = 2 * HOLD_MS;
+
+        restore(TieredBroker.COMPACTED);
+        compactThrice();
+        assertThat(readByStage()).startsWith(1L);
+
+        broker().clockAheadMs += DAY_MS;
+        compactThrice();
+        assertThat(readByStage()).doesNotContain(1L);
+    }
+
+    private void compactThrice() throws IOException {
+        for (int round = 0; round < 3; round++) {
+            broker().write(20);
+            broker().compact();
+        }
+    }
+}
