@@ -46,7 +46,8 @@ class QueueRestoreTest {
         cluster.start(
                 directory.resolve(name),
                 "remote.storage.url=" + url(),
-                "remote.storage.backup.interval.ms=1000",
+                // The tests take the points that they restore.
+                "remote.storage.backup.interval.ms=600000",
                 "offsets.topic.num.partitions=1",
                 "share.coordinator.state.topic.num.partitions=3");
     }
@@ -72,6 +73,38 @@ class QueueRestoreTest {
         assertThat(restored.runs("consume dlq.mail --until-end").lines()).containsExactly("redriven", "dead");
         assertThat(restored.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
         assertThat(work(restored)).containsExactly("dead");
+    }
+
+    @Test
+    void purgedInputComesBackAndADelayedJobRepeatsNoOthers() throws IOException {
+        operator.runs("queue alter mail -c share.delay.enable=true");
+        DelayedJobs.finishOneBehindADelayedOne(first.bootstrap());
+        operator.runs("topic create repartition" + TIERED);
+        try (Lograft cluster = Lograft.connect(first.bootstrap());
+                Producer producer = cluster.producer()) {
+            List.of("a", "b", "c")
+                    .forEach(value -> producer.send(ProducerRecord.of("repartition", value))
+                            .join());
+        }
+        operator.runs("group reset-offsets stage --topic repartition:0 --to-offset 1");
+        operator.runs("cluster backup");
+        operator.runs("group reset-offsets stage --topic repartition:0 --to-offset 3");
+        operator.runs("topic delete-records repartition --partition 0 --before 3");
+        assertThat(operator.runs("consume repartition --from-beginning --until-end"))
+                .isEmpty();
+
+        first.kill(List.of(1));
+        start(second, "second");
+        Operator restored = new Operator(second);
+        assertThat(restored.runs("cluster restore --execute --from " + url()))
+                .contains("deleted after the restore point come back in repartition")
+                .doesNotContain("skips");
+
+        assertThat(restored.runs("consume repartition --group stage --until-end")
+                        .lines())
+                .containsExactly("b", "c");
+        DelayedJobs.requireOnlyANewJobIsDelivered(second.bootstrap());
+        assertThat(restored.runs("queue describe mail")).containsPattern("jobs +0 +0 ");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.groups.DelayedJobs;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +55,25 @@ class MirroredQueueTest {
         west.runs("mirror promote old");
         assertThat(west.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
         assertThat(work(west, "mail", "cat; echo").lines()).containsExactlyInAnyOrder("bad", "open");
+    }
+
+    @Test
+    void aDelayedJobRepeatsNoOthers() throws Exception {
+        String[] settings = {"offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"};
+        eastBroker.start(directory.resolve("east"), settings);
+        westBroker.start(directory.resolve("west"), settings);
+        east.runs("topic create jobs -p 1");
+        east.runs("queue create mail --topic jobs -c share.delay.enable=true");
+        DelayedJobs.finishOneBehindADelayedOne(eastBroker.bootstrap());
+
+        west.runs("mirror create old --from " + eastBroker.kafkaBootstrap());
+        try (Lograft cluster = Lograft.connect(westBroker.bootstrap())) {
+            awaitEnd(cluster, "old", "jobs-0", 2);
+        }
+        west.runs("mirror promote old");
+
+        DelayedJobs.requireOnlyANewJobIsDelivered(westBroker.bootstrap());
+        assertThat(west.runs("queue describe mail")).containsPattern("jobs +0 +0 ");
     }
 
     private static String work(Operator cluster, String queue, String script) {
