@@ -57,7 +57,7 @@ final class CompactionProgressTracker {
                         Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
                         cleanup.compaction(),
                         nowMs)
-                .orOnceTombstonesMayGo(hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE, nowMs)
+                .orOnceTombstonesMayGo(hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE, cleanup.compaction().restoreHold().passedHorizonMs(nowMs))
                 .orToReach(requestedCleanedTo));
     }
 
