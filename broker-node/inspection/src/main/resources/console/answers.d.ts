@@ -394,6 +394,7 @@ type MirrorEnding = {
   partitions: MirrorCopy[];
   notes: string[];
   groupsAtRisk: Rewind[];
+  skippedRecords: SkippedByGroup[];
 };
 type MirrorList = Paged<MirrorSummary>;
 type MirrorPage = MirrorSummary & Paged<MirrorCopy> & {
@@ -647,6 +648,11 @@ type Sickness = {
   description: string;
   sinceMs: number;
   next: string | null;
+};
+type SkippedByGroup = {
+  name: string;
+  recordCount: number;
+  topics: string[];
 };
 type StoragePage = Stores & Paged<StoredTopic> & {
   deletedTopics: DeletedTopic[];

@@ -88,7 +88,7 @@ export function mirrorActions({ name: mirror, state, failedPartitionCount, throt
 }
 
 /** What the operator must still do stays in a dialog until it is closed. @param {string} mirror @param {MirrorEnding} ended @returns {string | Action} */
-function ending(mirror, { partitions, notes, groupsAtRisk }) {
+function ending(mirror, { partitions, notes, groupsAtRisk, skippedRecords }) {
   const outcome = `Mirror ${mirror} has made ${amount(partitions.length, "partition")} writable.`;
   const items = [
     ...groupsAtRisk.map(({ name, rewindCommand }) =>
@@ -98,6 +98,9 @@ function ending(mirror, { partitions, notes, groupsAtRisk }) {
         `Group ${name} could skip records. Before its consumers start, run on this cluster: `,
         el("code", {}, rewindCommand),
       ),
+    ),
+    ...skippedRecords.map(({ name, recordCount, topics }) =>
+      el("li", {}, `Group ${name} skips up to ${amount(recordCount, "deleted record")} of ${topics.join(", ")}.`),
     ),
     ...notes.map((note) => el("li", {}, note)),
   ];

@@ -8,6 +8,7 @@ import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
 import io.lograft.proto.v1.DescribeMirrorsRequest;
+import io.lograft.proto.v1.DescribeMirrorsResponse;
 import io.lograft.proto.v1.EndMirrorRequest;
 import io.lograft.proto.v1.EndMirrorResponse;
 import io.lograft.proto.v1.MirrorAccess;
@@ -19,6 +20,7 @@ import io.lograft.proto.v1.UpkeepStatus;
 import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,14 +50,30 @@ public final class MirrorAdmin {
     /**
      * The result of a promotion or failover: the partitions that have become writable, and notes for the operator.
      *
-     * @param groupsAtRisk after a failover, the groups that you must reset before their consumers start
+     * @param groupsAtRisk the groups that you must reset before their consumers start
+     * @param skippedRecords the groups and queues that skip records, because those were deleted
      */
     public record Ending(
-            List<MirrorDescription.Partition> partitions, List<String> notes, List<GroupToRewind> groupsAtRisk) {
+            List<MirrorDescription.Partition> partitions,
+            List<String> notes,
+            List<GroupToRewind> groupsAtRisk,
+            List<SkippedRecords> skippedRecords) {
         public Ending(List<MirrorDescription.Partition> partitions, List<String> notes) {
             this(partitions, notes, List.of());
         }
+
+        public Ending(
+                List<MirrorDescription.Partition> partitions, List<String> notes, List<GroupToRewind> groupsAtRisk) {
+            this(partitions, notes, groupsAtRisk, List.of());
+        }
     }
+
+    /**
+     * The deleted records that a group or queue has not finished.
+     *
+     * @param recordCount counts offsets, so it includes markers and aborted records
+     */
+    public record SkippedRecords(String group, long recordCount, List<String> topics) {}
 
     /**
      * A group whose offsets in this cluster do not match the copied records, so that it could skip some.
@@ -133,7 +151,17 @@ public final class MirrorAdmin {
                         .toList(),
                 response.getGroupsList(),
                 response.getAclCount(),
-                response.getNotesList());
+                response.getNotesList(),
+                response.getReplacedOffsetsList().stream()
+                        .map(offset -> new MirrorPlan.ReplacedOffset(
+                                offset.getGroup(),
+                                offset.getQueue(),
+                                offset.getTopic(),
+                                offset.getPartition(),
+                                offset.getOffset(),
+                                known(offset.hasRestartOffset() ? offset.getRestartOffset() : -1)))
+                        .toList(),
+                response.getRunningGroupsList());
     }
 
     /** Returns all mirrors, ordered by name. */
@@ -143,10 +171,14 @@ public final class MirrorAdmin {
 
     /** Describes a mirror. Throws with UNKNOWN_MIRROR if it does not exist. */
     public MirrorDescription describe(String name) {
+        checkNamed(name);
+        return described(name).get(0);
+    }
+
+    private static void checkNamed(String name) {
         if (name.isEmpty()) {
             throw new LograftException(ErrorCode.UNKNOWN_MIRROR, "no mirror has an empty name");
         }
-        return described(name).get(0);
     }
 
     private List<MirrorDescription> described(String name) {
@@ -218,11 +250,54 @@ public final class MirrorAdmin {
                 MirrorServiceGrpc.getEndMirrorMethod(),
                 request.setTimeoutMs(timeout.toMillis()).build(),
                 timeout);
+        return ending(response.getPartitionsList(), response.getNotesList(), response);
+    }
+
+    /** Returns the present state, and the groups that {@link #promote} would name for the offsets that are here now. */
+    public Ending planPromotion(String name, Collection<String> topics) {
+        return plan(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics));
+    }
+
+    /** Returns the present state, and the groups that {@link #failOver} would name now. */
+    public Ending planFailover(String name, Collection<String> topics) {
+        return plan(
+                EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).setFailover(true));
+    }
+
+    private Ending plan(EndMirrorRequest.Builder request) {
+        checkNamed(request.getName());
+        DescribeMirrorsResponse response = callLongRunning(
+                MirrorServiceGrpc.getDescribeMirrorsMethod(),
+                DescribeMirrorsRequest.newBuilder()
+                        .setName(request.getName())
+                        .setPlannedEnd(request)
+                        .build(),
+                Duration.ZERO);
+        if (!response.hasPlannedEnd()) {
+            throw new LograftException(
+                    ErrorCode.UNSUPPORTED_VERSION, "the broker is too old to plan a promotion or failover");
+        }
+        MirrorStatus status = response.getMirrors(0);
+        List<String> notes = new ArrayList<>(status.getUpkeep().getNotesList());
+        notes.addAll(response.getPlannedEnd().getNotesList());
+        return ending(
+                status.getPartitionsList().stream()
+                        .filter(copy -> request.getTopicsCount() == 0
+                                || request.getTopicsList().contains(copy.getTopic()))
+                        .toList(),
+                notes,
+                response.getPlannedEnd());
+    }
+
+    private static Ending ending(List<CopyStatus> copies, List<String> notes, EndMirrorResponse response) {
         return new Ending(
-                partitions(response.getPartitionsList()),
-                response.getNotesList(),
+                partitions(copies),
+                notes,
                 response.getGroupsAtRiskList().stream()
                         .map(group -> new GroupToRewind(group.getGroup(), group.getTopicsList(), group.getCommand()))
+                        .toList(),
+                response.getSkippedRecordsList().stream()
+                        .map(loss -> new SkippedRecords(loss.getGroup(), loss.getRecordCount(), loss.getTopicsList()))
                         .toList());
     }
 

@@ -97,34 +97,37 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorSubcommand {
             names = "--save",
             paramLabel = "FILE",
             description =
-                    "With --reverse, a new file for the records that never reached the source. Default: NAME-unmirrored.jsonl.")
+                    "With --reverse, a new file for the records that never reached the source. Default: NAME-unmirrored.jsonl. The replaced offsets of groups go to FILE.offsets.")
     private Path saveFile;
 
     @Option(names = "--dry-run", description = "Ask the source, show what would be copied, and change nothing.")
     private boolean isDryRun;
 
     @Override
-    protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException, InterruptedException {
         MirrorAdmin mirrors = cluster.admin().mirrors();
         NewMirror mirror = mirror();
         List<String> notes = new ArrayList<>();
         MirrorPlan created;
+        List<MirrorPlan.ReplacedOffset> replaced = List.of();
         if (!isReverse) {
             created = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
         } else {
-            created = mirrors.plan(mirror);
             ReverseMirrorPreparer preparer = new ReverseMirrorPreparer(
-                    cluster, created, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
+                    cluster, mirror, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
             if (isDryRun) {
+                created = preparer.plan();
                 notes.addAll(preparer.preview());
             } else {
-                preparer.prepare();
+                preparer.prepare(context.messageStream());
                 created = mirrors.create(mirror);
                 notes.addAll(preparer.finish());
             }
+            replaced = preparer.replacedOffsets();
         }
         notes.addAll(created.notes());
-        MirrorPlan plan = new MirrorPlan(created.topics(), created.groups(), created.aclCount(), notes);
+        MirrorPlan plan = new MirrorPlan(
+                created.topics(), created.groups(), created.aclCount(), notes, replaced, created.runningGroups());
         return CliCommandResult.of(plan, out -> print(out, plan));
     }
 

@@ -232,6 +232,11 @@ public final class MirrorCommand extends ParentOnlyCommand {
         @Option(names = "--wait", paramLabel = "SECONDS", description = "Give up after this time. Default: 60.")
         private int seconds = 60;
 
+        @Option(
+                names = "--dry-run",
+                description = "Show the present state and the groups that would be named, and change nothing.")
+        boolean isDryRun;
+
         Duration timeout() {
             if (seconds < 1 || seconds > 3_600) {
                 throw wrongUsage("--wait is " + seconds + ", allowed are 1 to 3600");
@@ -239,15 +244,21 @@ public final class MirrorCommand extends ParentOnlyCommand {
             return Duration.ofSeconds(seconds);
         }
 
-        static CliCommandResult result(CliContext context, MirrorAdmin.Ending answer) {
+        CliCommandResult result(CliContext context, MirrorAdmin.Ending answer) {
             List<MirrorAdmin.GroupToRewind> groups = answer.groupsAtRisk().stream()
                     .map(group -> new MirrorAdmin.GroupToRewind(
                             group.group(), group.topics(), context.againstThisCluster(group.command())))
                     .toList();
-            MirrorAdmin.Ending ending = new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups);
+            MirrorAdmin.Ending ending =
+                    new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups, answer.skippedRecords());
             return CliCommandResult.of(MirrorJson.of(ending), out -> {
                 out.print(MirrorStatusFormatter.partitions(ending.partitions()));
                 MirrorStatusFormatter.printNotes(out, ending.notes());
+                ending.skippedRecords()
+                        .forEach(loss -> out.println(TerminalEscaper.escapeLine(
+                                "group " + loss.group() + (isDryRun ? " would skip" : " skips") + " up to "
+                                        + Amount.of(loss.recordCount(), "deleted record") + " of "
+                                        + Amount.some(loss.topics()))));
                 if (!groups.isEmpty()) {
                     out.println("These groups could skip records. Rewind them before their consumers start:");
                     groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
@@ -267,7 +278,9 @@ public final class MirrorCommand extends ParentOnlyCommand {
     static final class PromoteMirror extends ChangeOverCommand {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-            return result(context, cluster.admin().mirrors().promote(name, topics, timeout()));
+            MirrorAdmin mirrors = cluster.admin().mirrors();
+            return result(
+                    context, isDryRun ? mirrors.planPromotion(name, topics) : mirrors.promote(name, topics, timeout()));
         }
     }
 
@@ -282,7 +295,9 @@ public final class MirrorCommand extends ParentOnlyCommand {
     static final class FailOverMirror extends ChangeOverCommand {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-            return result(context, cluster.admin().mirrors().failOver(name, topics, timeout()));
+            MirrorAdmin mirrors = cluster.admin().mirrors();
+            return result(
+                    context, isDryRun ? mirrors.planFailover(name, topics) : mirrors.failOver(name, topics, timeout()));
         }
     }
 

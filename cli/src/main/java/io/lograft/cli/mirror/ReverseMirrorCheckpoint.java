@@ -1,5 +1,6 @@
 package io.lograft.cli.mirror;
 
+import io.lograft.client.MirrorPlan;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.Reader;
@@ -11,8 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,8 +28,10 @@ import java.util.TreeMap;
  *
  * @param recordCount how many records were exported
  * @param topics the topics as they were at the export, by name
+ * @param offsets those of groups and queues that are given up. The ones in deleted topics are known only here
  */
-record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics) {
+record ReverseMirrorCheckpoint(
+        long recordCount, SortedMap<String, Topic> topics, List<MirrorPlan.ReplacedOffset> offsets) {
 
     /**
      * A topic as it was when its records were saved.
@@ -46,7 +52,11 @@ record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics
                 && Long.valueOf(endOffset).equals(topic.ends().get(partition.partition()));
     }
 
-    /** The keys are {@code records}, {@code TOPIC/id}, {@code TOPIC/end/PARTITION} and {@code TOPIC/setting/KEY}. */
+    ReverseMirrorCheckpoint with(List<MirrorPlan.ReplacedOffset> others) {
+        return new ReverseMirrorCheckpoint(recordCount, topics, others);
+    }
+
+    /** The keys are {@code records}, {@code offset.N}, {@code TOPIC/id}, {@code TOPIC/end/PARTITION} and {@code TOPIC/setting/KEY}. */
     void write(Path file) throws IOException {
         Properties all = new Properties();
         all.setProperty("records", Long.toString(recordCount));
@@ -55,6 +65,13 @@ record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics
             topic.ends().forEach((partition, end) -> all.setProperty(name + "/end/" + partition, end.toString()));
             topic.settings().forEach((key, value) -> all.setProperty(name + "/setting/" + key, value));
         });
+        for (int i = 0; i < offsets.size(); i++) {
+            MirrorPlan.ReplacedOffset one = offsets.get(i);
+            all.setProperty(
+                    "offset." + i,
+                    one.queue() + " " + one.topic() + " " + one.partition() + " " + one.offset() + " "
+                            + one.restartOffset().orElse(-1) + " " + one.group());
+        }
         Path tempFile = file.resolveSibling(file.getFileName() + ".part");
         try (FileChannel channel = create(tempFile);
                 Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8)) {
@@ -91,10 +108,31 @@ record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics
                     }
                 }
             }
-            return Optional.of(new ReverseMirrorCheckpoint(Long.parseLong(all.getProperty("records")), topics));
-        } catch (NumberFormatException damaged) {
+            List<MirrorPlan.ReplacedOffset> offsets = new ArrayList<>();
+            while (all.containsKey("offset." + offsets.size())) {
+                offsets.add(offsetOf(all.getProperty("offset." + offsets.size())));
+            }
+            return Optional.of(
+                    new ReverseMirrorCheckpoint(Long.parseLong(all.getProperty("records")), topics, offsets));
+        } catch (IllegalArgumentException damaged) {
             throw new IOException(file + " is damaged: " + damaged.getMessage(), damaged);
         }
+    }
+
+    /** The group comes last, because its name may have spaces. */
+    private static MirrorPlan.ReplacedOffset offsetOf(String text) {
+        String[] words = text.split(" ", 6);
+        if (words.length < 6) {
+            throw new IllegalArgumentException("'" + text + "' is no offset");
+        }
+        long restart = Long.parseLong(words[4]);
+        return new MirrorPlan.ReplacedOffset(
+                words[5],
+                Boolean.parseBoolean(words[0]),
+                words[1],
+                Integer.parseInt(words[2]),
+                Long.parseLong(words[3]),
+                restart < 0 ? OptionalLong.empty() : OptionalLong.of(restart));
     }
 
     /** Opens a temporary file, and overwrites any that an interrupted command has left. */

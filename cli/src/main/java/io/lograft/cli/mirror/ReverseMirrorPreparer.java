@@ -1,6 +1,7 @@
 package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.consume.RecordJson;
 import io.lograft.client.Admin;
@@ -9,6 +10,7 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.MirrorPlan;
+import io.lograft.client.NewMirror;
 import io.lograft.client.TopicDescription;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import io.lograft.model.Amount;
@@ -16,6 +18,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.Writer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -25,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,78 +42,143 @@ import java.util.stream.Collectors;
  *
  * <p>A topic is kept if both clusters have all its records. Otherwise its extra records are saved to a file, and it is
  * deleted so that the mirror copies it again. It cannot be truncated, because a log never takes back a committed
- * offset.
+ * offset. The offsets of groups and queues that the broker is going to replace are saved before that.
  *
  * <p>The command can be rerun after any interruption. The records' file gets its final name only when it is complete
  * and a {@link ReverseMirrorCheckpoint} is on disk.
  */
 final class ReverseMirrorPreparer {
-    /** The action for a compacted topic that is deleted in any case, because it may have missed tombstones. */
+    /** The action for a topic that is deleted in any case, because it lacks tombstones or records that groups need. */
     private static final String RECOPY = "recopy";
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
+    /** The members that an old cluster had when it failed are removed after their sessions, which take 45 s by default. */
+    private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final Duration MEMBERS_POLL = Duration.ofSeconds(1);
+
     private final Lograft cluster;
     private final Admin admin;
-    private final List<MirrorPlan.Topic> topics;
+    private final NewMirror mirror;
     private final Path file;
     private final Path checkpointFile;
+    private final ReverseMirrorOffsets offsets;
+    private MirrorPlan plan;
+    private List<MirrorPlan.Topic> topics;
     private Optional<ReverseMirrorCheckpoint> checkpoint;
 
     /** The offsets of a partition that the other cluster never got. */
     private record UnmirroredRange(long fromOffset, long endOffset) {}
 
-    ReverseMirrorPreparer(Lograft cluster, MirrorPlan plan, Path file) throws IOException {
+    ReverseMirrorPreparer(Lograft cluster, NewMirror mirror, Path file) throws IOException {
         this.cluster = cluster;
         this.admin = cluster.admin();
-        this.topics = plan.topics().stream()
-                .filter(topic ->
-                        topic.action().equals("reverse") || topic.action().equals(RECOPY))
-                .toList();
+        this.mirror = mirror;
         this.file = file;
         this.checkpointFile = file.resolveSibling(file.getFileName() + ".pending");
         // No topic is deleted before the records have their file.
         this.checkpoint = Files.exists(file) ? ReverseMirrorCheckpoint.read(checkpointFile) : Optional.empty();
+        this.offsets = new ReverseMirrorOffsets(file.resolveSibling(file.getFileName() + ".offsets"));
+        checkpoint.ifPresent(earlier -> offsets.add(earlier.offsets()));
+        replan();
+    }
+
+    private void replan() {
+        plan = admin.mirrors().plan(mirror);
+        topics = plan.topics().stream()
+                .filter(topic ->
+                        topic.action().equals("reverse") || topic.action().equals(RECOPY))
+                .toList();
+    }
+
+    MirrorPlan plan() {
+        return plan;
+    }
+
+    /** The offsets that were saved or would be, with those of an interrupted command. */
+    List<MirrorPlan.ReplacedOffset> replacedOffsets() {
+        return offsets.all();
     }
 
     /** Says what {@link #prepare} would do. */
     List<String> preview() {
         SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
-        return ranges.isEmpty()
-                ? List.of()
-                : List.of("would save the records of "
-                        + Amount.of(
-                                ranges.values().stream()
-                                        .mapToLong(range -> range.endOffset() - range.fromOffset())
-                                        .sum(),
-                                "offset")
-                        + " to " + file + ", delete " + Amount.some(names(ranges)) + " here, and copy them again");
+        List<String> notes = new ArrayList<>();
+        if (!ranges.isEmpty()) {
+            long count = ranges.values().stream()
+                    .mapToLong(range -> range.endOffset() - range.fromOffset())
+                    .sum();
+            notes.add("would save the records of " + Amount.of(count, "offset") + " to " + file + ", delete "
+                    + Amount.some(names(ranges)) + " here, and copy them again");
+        }
+        offsets.add(plan.replacedOffsets());
+        offsets.note("would replace").ifPresent(notes::add);
+        if (!plan.runningGroups().isEmpty()) {
+            notes.add("these groups must stop here first: " + String.join(", ", plan.runningGroups()));
+        }
+        return notes;
     }
 
-    /** Makes the topics read-only, and deletes those with records of their own after it has saved them. */
-    void prepare() throws IOException {
+    /** Makes the topics read-only, saves the offsets, and deletes the topics with records of their own after it has saved those. */
+    void prepare(PrintStream progress) throws IOException, InterruptedException {
         // These refusals come before any change.
         checkFile(unmirroredRanges());
-        topics.forEach(topic -> admin.alterTopic(topic.name(), Map.of("read.only", "true"), List.of()));
+        awaitStoppedGroups(progress);
+        Set<String> frozen = new HashSet<>();
+        // The plan that counts is one made after its topics have stopped growing.
+        while (!topics.stream().map(MirrorPlan.Topic::name).allMatch(frozen::contains)) {
+            topics.stream()
+                    .map(MirrorPlan.Topic::name)
+                    .filter(frozen::add)
+                    .forEach(name -> admin.alterTopic(name, Map.of("read.only", "true"), List.of()));
+            replan();
+        }
         SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
         checkFile(ranges);
-        if (!ranges.isEmpty() && checkpoint.isEmpty()) {
-            Path tempFile = file.resolveSibling(file.getFileName() + ".part");
-            long count = save(ranges, tempFile);
-            // A leader learns a moment later that its topic is read-only, and the markers of transactions still arrive.
-            if (!unmirroredRanges().equals(ranges)) {
-                Files.delete(tempFile);
-                throw new CliFailure(
-                        "STILL_WRITTEN",
-                        "records or transaction markers arrived while the topics were saved; run the command again."
-                                + readOnlyTopics());
-            }
-            checkpoint = Optional.of(checkpointOf(ranges, count));
-            checkpoint.get().write(checkpointFile);
+        Path tempFile = file.resolveSibling(file.getFileName() + ".part");
+        boolean savesRecords = !ranges.isEmpty() && checkpoint.isEmpty();
+        long count = savesRecords ? save(ranges, tempFile) : 0;
+        if (!ranges.isEmpty()) {
+            replan();
+        }
+        // A leader learns a moment later that its topic is read-only, and the markers of transactions still arrive.
+        if (!unmirroredRanges().equals(ranges) || !plan.runningGroups().isEmpty()) {
+            Files.deleteIfExists(tempFile);
+            throw new CliFailure(
+                    "STILL_WRITTEN",
+                    "records, transaction markers or consumers arrived while the topics were saved; run the command again."
+                            + readOnlyTopics());
+        }
+        offsets.add(plan.replacedOffsets());
+        offsets.save();
+        checkpoint = savesRecords ? Optional.of(checkpointOf(ranges, count)) : checkpoint;
+        if (checkpoint.isPresent()) {
+            checkpoint.get().with(offsets.all()).write(checkpointFile);
+        }
+        if (savesRecords) {
             ReverseMirrorCheckpoint.publish(tempFile, file);
         }
         names(ranges).forEach(admin::deleteTopic);
+    }
+
+    private void awaitStoppedGroups(PrintStream progress) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + MEMBERS_TIMEOUT.toNanos();
+        if (!plan.runningGroups().isEmpty()) {
+            progress.println(TerminalEscaper.escapeLine(
+                    "waiting until these groups have no members here: " + String.join(", ", plan.runningGroups())));
+        }
+        while (!plan.runningGroups().isEmpty()) {
+            if (System.nanoTime() > deadlineNs) {
+                throw new LograftException(
+                        ErrorCode.GROUP_NOT_EMPTY,
+                        "stop these groups here first, because their offsets must be replaced: "
+                                + String.join(", ", plan.runningGroups()));
+            }
+            Thread.sleep(MEMBERS_POLL);
+            replan();
+        }
     }
 
     /** A sentence for the message of a failure. */
@@ -145,20 +214,23 @@ final class ReverseMirrorPreparer {
         }
         ranges.forEach((partition, range) ->
                 saved.get(partition.topic()).ends().put(partition.partition(), range.endOffset()));
-        return new ReverseMirrorCheckpoint(recordCount, saved);
+        return new ReverseMirrorCheckpoint(recordCount, saved, List.of());
     }
 
-    /** Gives the topics that the mirror has recreated their own settings back. Returns notes for the operator. */
+    /** Gives the topics that the mirror has recreated their own settings and groups back. Returns notes for the operator. */
     List<String> finish() throws IOException {
         if (checkpoint.isEmpty()) {
-            return List.of();
+            return offsets.note("replaced").stream().toList();
         }
         List<String> notes = new ArrayList<>();
         notes.add("saved " + Amount.of(checkpoint.get().recordCount(), "record") + " that the source lacks to " + file
                 + ". "
                 + Amount.some(List.copyOf(checkpoint.get().topics().keySet()))
                 + " could not be kept, and will be copied again in full");
-        boolean isComplete = true;
+        offsets.note("replaced").ifPresent(notes::add);
+        List<String> unstarted = offsets.restartGroups(cluster);
+        notes.addAll(unstarted);
+        boolean isComplete = unstarted.isEmpty();
         for (Map.Entry<String, ReverseMirrorCheckpoint.Topic> topic :
                 checkpoint.get().topics().entrySet()) {
             SortedMap<String, String> settings = topic.getValue().settings();

@@ -2,11 +2,14 @@ package io.lograft.cli.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.MirrorPlan;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +23,10 @@ final class ReverseMirrorCheckpointTest {
                     new ReverseMirrorCheckpoint.Topic(
                             "first",
                             new TreeMap<>(Map.of(1, 13L)),
-                            new TreeMap<>(Map.of("remote.storage.enable", "true", "local.retention.ms", "5"))))));
+                            new TreeMap<>(Map.of("remote.storage.enable", "true", "local.retention.ms", "5"))))),
+            List.of(
+                    new MirrorPlan.ReplacedOffset("nightly job", false, ORDERS.topic(), 1, 13, OptionalLong.of(2)),
+                    new MirrorPlan.ReplacedOffset("mail", true, "jobs", 0, 7, OptionalLong.empty())));
 
     @Test
     void aRepeatedCommandFindsTheSettingsOfTheDeletedTopics(@TempDir Path directory) throws IOException {

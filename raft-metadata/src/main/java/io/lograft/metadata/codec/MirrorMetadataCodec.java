@@ -9,6 +9,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.OffsetGaps;
@@ -20,6 +21,7 @@ import io.lograft.proto.v1.StoredChangeOverStep;
 import io.lograft.proto.v1.StoredCommand.AlterMirror;
 import io.lograft.proto.v1.StoredCopyFailure;
 import io.lograft.proto.v1.StoredCopyGap;
+import io.lograft.proto.v1.StoredCopyHold;
 import io.lograft.proto.v1.StoredCopyTime;
 import io.lograft.proto.v1.StoredGroupAtRisk;
 import io.lograft.proto.v1.StoredLinkState;
@@ -91,6 +93,8 @@ final class MirrorMetadataCodec {
                 stored.getCopyGapsBuilder()
                         .setTopicId(bytes(copy.topic()))
                         .addAllGaps(TopicCreationCodec.offsetGaps(copy.gaps()));
+            case MirrorChange.MoveHolds move ->
+                stored.getMoveHoldsBuilder().setTopicId(bytes(move.topic())).addAllHolds(holds(move.holds()));
             case MirrorChange.CaughtUp report ->
                 stored.getCaughtUpBuilder().setTopicId(bytes(report.topic())).addAllTimes(times(report.wallMs()));
         }
@@ -157,6 +161,10 @@ final class MirrorMetadataCodec {
                         stored.getCopyGaps().getGapsList().stream()
                                 .map(gaps -> new OffsetGaps(gaps.getBoundsList()))
                                 .toList());
+            case MOVE_HOLDS ->
+                new MirrorChange.MoveHolds(
+                        topicId(stored.getMoveHolds().getTopicId()),
+                        holds(stored.getMoveHolds().getHoldsList()));
             case CAUGHT_UP ->
                 new MirrorChange.CaughtUp(
                         topicId(stored.getCaughtUp().getTopicId()),
@@ -216,6 +224,7 @@ final class MirrorMetadataCodec {
                 .addAllOrigins(link.origin().clusterIds())
                 .setState(state(link.state()))
                 .addAllEndOffsets(link.endOffsets())
+                .addAllHolds(holds(link.holds()))
                 .addAllCaughtUp(times(link.findings().caughtUpAtMs()));
         link.findings().failures().forEach((partition, reason) -> stored.addFailures(failure(partition, reason)));
         link.findings().gaps().forEach((partition, gap) -> stored.addGaps(gap(partition, gap)));
@@ -234,7 +243,8 @@ final class MirrorMetadataCodec {
                 new TopicLink.Origin(topicId(stored.getSourceTopicId()), stored.getOriginsList()),
                 state(stored.getState()),
                 stored.getEndOffsetsList(),
-                new TopicLink.Findings(failures, gaps, times(stored.getCaughtUpList())));
+                new TopicLink.Findings(failures, gaps, times(stored.getCaughtUpList())),
+                holds(stored.getHoldsList()));
     }
 
     private static StoredMirrorProgress progress(MirrorProgress progress) {
@@ -360,6 +370,32 @@ final class MirrorMetadataCodec {
         SortedMap<Integer, Long> times = new TreeMap<>();
         stored.forEach(time -> times.put(time.getPartition(), time.getWallMs()));
         return times;
+    }
+
+    private static List<StoredCopyHold> holds(SortedMap<Integer, MirrorHold> holds) {
+        return holds.entrySet().stream()
+                .map(hold -> StoredCopyHold.newBuilder()
+                        .setPartition(hold.getKey())
+                        .setSourceStartOffset(hold.getValue().sourceStartOffset())
+                        .setNeededFromOffset(hold.getValue().neededFromOffset())
+                        .addAllGaps(hold.getValue().gaps().stream()
+                                .map(gap -> gap(hold.getKey(), gap))
+                                .toList())
+                        .build())
+                .toList();
+    }
+
+    private static SortedMap<Integer, MirrorHold> holds(List<StoredCopyHold> stored) {
+        SortedMap<Integer, MirrorHold> holds = new TreeMap<>();
+        stored.forEach(hold -> holds.put(
+                hold.getPartition(),
+                new MirrorHold(
+                        hold.getSourceStartOffset(),
+                        hold.getNeededFromOffset(),
+                        hold.getGapsList().stream()
+                                .map(MirrorMetadataCodec::gap)
+                                .toList())));
+        return holds;
     }
 
     private static StoredCopyFailure failure(int partition, String reason) {

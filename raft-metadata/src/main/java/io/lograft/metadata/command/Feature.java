@@ -75,6 +75,8 @@ public enum Feature {
     TRIMMED_OBJECTS(8, "retention within remote objects"),
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),
+    /** Includes the mark on the offsets that a mirror commits. */
+    MIRROR_HOLDS(8, "mirrors that keep the records which their groups need"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

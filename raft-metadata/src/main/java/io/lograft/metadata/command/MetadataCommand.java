@@ -337,6 +337,7 @@ public sealed interface MetadataCommand {
         @Override
         public int neededVersion() {
             return switch (change) {
+                case MirrorChange.MoveHolds any -> Feature.MIRROR_HOLDS.version();
                 case MirrorChange.StandbyChange any -> Feature.STANDBY_MIRRORS.version();
                 case MirrorChange.ProgressChange any -> Feature.MIRROR_PROGRESS.version();
                 default -> Feature.MIRRORS.version();

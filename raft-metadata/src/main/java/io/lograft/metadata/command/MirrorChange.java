@@ -99,4 +99,10 @@ public sealed interface MirrorChange {
 
     /** Gives a mirrored topic the gaps of its source's partitions, so that a later failover jumps past them. */
     record CopyGaps(TopicId topic, List<OffsetGaps> gaps) implements StandbyChange {}
+
+    /**
+     * Moves the holds of a topic's partitions, which needs {@link Feature#MIRROR_HOLDS}. The gaps of these holds are
+     * ignored, because only {@link Skip} adds any.
+     */
+    record MoveHolds(TopicId topic, SortedMap<Integer, MirrorHold> holds) implements MirrorChange {}
 }

@@ -21,12 +21,26 @@ import java.util.TreeMap;
  * @param mirror the mirror's name; empty once the mirror is deleted
  * @param endOffsets where the copied records of each partition end; empty until a promotion or failover makes the topic
  *     writable
+ * @param holds by partition; see {@link #hold}
  */
 public record TopicLink(
-        TopicId topic, String mirror, Origin origin, State state, List<Long> endOffsets, Findings findings) {
+        TopicId topic,
+        String mirror,
+        Origin origin,
+        State state,
+        List<Long> endOffsets,
+        Findings findings,
+        SortedMap<Integer, MirrorHold> holds) {
 
     public TopicLink {
         endOffsets = List.copyOf(endOffsets);
+        holds = Collections.unmodifiableSortedMap(new TreeMap<>(holds));
+    }
+
+    /** Creates a link that has stored no hold. */
+    public TopicLink(
+            TopicId topic, String mirror, Origin origin, State state, List<Long> endOffsets, Findings findings) {
+        this(topic, mirror, origin, state, endOffsets, findings, new TreeMap<>());
     }
 
     /**
@@ -110,13 +124,28 @@ public record TopicLink(
     }
 
     public TopicLink withState(State other, List<Long> ends) {
-        return new TopicLink(topic, mirror, origin, other, ends, findings);
+        return new TopicLink(topic, mirror, origin, other, ends, findings, holds);
     }
 
     public TopicLink with(Findings other) {
-        return new TopicLink(topic, mirror, origin, state, endOffsets, other);
+        return new TopicLink(topic, mirror, origin, state, endOffsets, other, holds);
     }
 
+    /** Returns a partition's hold. Until one is stored, a read-only topic keeps everything, and a writable one nothing. */
+    public MirrorHold hold(int partition) {
+        return holds.getOrDefault(partition, isReadOnly() ? MirrorHold.ALL : MirrorHold.RELEASED);
+    }
+
+    /** Returns true after a failover, until the groups have caught up. */
+    public boolean awaitsGroups() {
+        return !isReadOnly() && !holds.values().stream().allMatch(MirrorHold::isReleased);
+    }
+
+    public TopicLink withHolds(SortedMap<Integer, MirrorHold> others) {
+        return new TopicLink(topic, mirror, origin, state, endOffsets, findings, others);
+    }
+
+    /** The holds end with the mirror, because only its task would release them. */
     public TopicLink withoutMirror() {
         return new TopicLink(topic, "", origin, state, endOffsets, findings);
     }

@@ -1,11 +1,13 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.command.TopicLink;
@@ -59,7 +61,8 @@ public final class MirrorCommandHandler {
             case MirrorChange.Fail(PartitionId partition, String reason) ->
                 ofLink(image, partition.topic(), link -> fail(link, partition.partition(), reason));
             case MirrorChange.Skip(PartitionId partition, TopicLink.Gap gap) ->
-                ofLink(image, partition.topic(), link -> skip(link, partition.partition(), gap));
+                ofLink(image, partition.topic(), link -> skip(image, link, partition.partition(), gap));
+            case MirrorChange.MoveHolds move -> ofLink(image, move.topic(), link -> moveHolds(link, move.holds()));
             case MirrorChange.ProgressChange step ->
                 ofMirror(image, step.mirror(), mirror -> MirrorChangeOverHandler.decide(image, mirror, step));
             case MirrorChange.SetThrottle(String name, long rate) ->
@@ -312,12 +315,35 @@ public final class MirrorCommandHandler {
                 : link.state() == TopicLink.State.STOPPING
                         && change.endOffsets().size() == topic.partitions().size();
         return fits
-                ? put(next)
+                ? put(next.isReadOnly() ? next : next.withHolds(holdsAfter(image, link, change)))
                 : MetadataCommandResult.refused(
                         ErrorCode.UNSAFE_CHANGE,
                         "topic " + topic.name() + " was changed by another command, and is "
                                 + link.state().word() + " with "
                                 + Amount.of(topic.partitions().size(), "partition") + " now");
+    }
+
+    /** A failover rewinds the groups, so the holds stay until those have caught up. A promotion rewinds nothing. */
+    private static SortedMap<Integer, MirrorHold> holdsAfter(
+            ClusterImage image, TopicLink link, MirrorChange.Advance change) {
+        SortedMap<Integer, MirrorHold> holds = new TreeMap<>();
+        if (change.state() == TopicLink.State.FAILED_OVER && image.supports(Feature.MIRROR_HOLDS)) {
+            for (int partition = 0; partition < change.endOffsets().size(); partition++) {
+                holds.put(partition, link.hold(partition));
+            }
+        }
+        return holds;
+    }
+
+    /** A late command must not bring back a hold that has ended. */
+    private static MetadataCommandResult moveHolds(TopicLink link, SortedMap<Integer, MirrorHold> moved) {
+        SortedMap<Integer, MirrorHold> holds = new TreeMap<>(link.holds());
+        moved.forEach((partition, hold) -> {
+            if (!link.hold(partition).isReleased()) {
+                holds.put(partition, link.hold(partition).movedTo(hold));
+            }
+        });
+        return holds.equals(link.holds()) ? NOTHING_TO_DO : put(link.withHolds(holds));
     }
 
     private static MetadataCommandResult copyGaps(ClusterImage image, TopicLink link, List<OffsetGaps> gaps) {
@@ -334,12 +360,19 @@ public final class MirrorCommandHandler {
                 : put(link.with(link.findings().withFailures(failures)));
     }
 
-    private static MetadataCommandResult skip(TopicLink link, int partition, TopicLink.Gap gap) {
+    private static MetadataCommandResult skip(ClusterImage image, TopicLink link, int partition, TopicLink.Gap gap) {
+        SortedMap<Integer, MirrorHold> holds = new TreeMap<>(link.holds());
+        if (link.isReadOnly() && image.supports(Feature.MIRROR_HOLDS)) {
+            holds.put(partition, link.hold(partition).with(gap));
+        }
         SortedMap<Integer, TopicLink.Gap> gaps = new TreeMap<>(link.findings().gaps());
         return gap.equals(gaps.put(partition, gap))
                 ? NOTHING_TO_DO
-                : put(link.with(new TopicLink.Findings(
-                        link.findings().failures(), gaps, link.findings().caughtUpAtMs())));
+                : put(link.withHolds(holds)
+                        .with(new TopicLink.Findings(
+                                link.findings().failures(),
+                                gaps,
+                                link.findings().caughtUpAtMs())));
     }
 
     private static MetadataCommandResult ofMirror(

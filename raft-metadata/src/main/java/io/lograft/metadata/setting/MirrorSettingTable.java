@@ -21,5 +21,11 @@ public final class MirrorSettingTable {
             .byDefault(30_000)
             .described("How often a mirror looks for new topics, new partitions and changed settings.");
 
+    public static final Setting<Integer> MIRROR_DELETION_DELAY = ROWS.broker(
+                    "mirror.deletion.delay.max.ms", ints(0, 7 * SettingSectionBuilder.DAY_MS))
+            .byDefault(3_600_000)
+            .described("For how long a mirror may delay the deletion or compaction of records that a group would read"
+                    + " again after a failover. 0 delays nothing.");
+
     private MirrorSettingTable() {}
 }

@@ -16,6 +16,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
@@ -198,6 +199,19 @@ class MirrorCommandHandlerTest {
         accept(new MirrorChange.Switch("old", Mirror.State.RUNNING));
 
         assertThat(findings().caughtUpAtMs()).isEqualTo(Map.of(0, 50L, 1, 40L));
+    }
+
+    @Test
+    void aHoldKeepsItsGapsAndItsSourceStartNeverGoesBack() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        accept(new MirrorChange.Skip(FIRST, new TopicLink.Gap(7, 9)));
+        accept(new MirrorChange.MoveHolds(ORDERS, new TreeMap<>(Map.of(0, new MirrorHold(5, 6, List.of())))));
+        accept(new MirrorChange.MoveHolds(ORDERS, new TreeMap<>(Map.of(0, new MirrorHold(2, 3, List.of())))));
+        accept(new MirrorChange.Switch("old", Mirror.State.RUNNING));
+
+        TopicLink link = image.mirrors().link(ORDERS).orElseThrow();
+        assertThat(link.hold(0)).isEqualTo(new MirrorHold(5, 3, List.of(new TopicLink.Gap(7, 9))));
+        assertThat(link.hold(1)).isEqualTo(MirrorHold.ALL);
     }
 
     @Test

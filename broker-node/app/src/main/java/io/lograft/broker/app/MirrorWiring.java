@@ -48,6 +48,7 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
                                 parts.config().remote().newTopicSettings(),
                                 config.topicsInterval(),
                                 config.offsetsInterval(),
+                                config.deletionDelay(),
                                 parts.config().heap().plan().bytes(MemoryBudgetCategory.MIRRORS)),
                         Clock.SYSTEM,
                         new SecureRandom()::nextLong),

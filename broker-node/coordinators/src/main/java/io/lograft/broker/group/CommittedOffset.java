@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * A group's committed offset for one partition.
  *
  * @param offset the offset of the next record to read. Kafka's clients commit a negative one to give up their position
- * @param leaderEpoch the leader epoch of the last record read, or -1 if unknown
+ * @param leaderEpoch the leader epoch of the last record read, or -1 if unknown, or {@link #MIRRORED}
  * @param metadata any text from the client
  * @param retentionMs how long after the commit the offset may expire; 0 for {@code offsets.retention.minutes}
  * @param knownEpoch the partition's leader epoch as the coordinator knew it at the commit, or -1 if not stored. It
@@ -16,12 +16,20 @@ import java.util.TreeMap;
  */
 public record CommittedOffset(
         long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs, int knownEpoch) {
+    /** The leader epoch with which a mirror commits, so that it can tell its offsets from those of consumers. */
+    public static final int MIRRORED = -2;
+
     public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs) {
         this(offset, leaderEpoch, metadata, committedAtMs, retentionMs, -1);
     }
 
     public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs) {
         this(offset, leaderEpoch, metadata, committedAtMs, 0);
+    }
+
+    /** Returns the leader epoch as clients see it. */
+    public int shownLeaderEpoch() {
+        return leaderEpoch == MIRRORED ? -1 : leaderEpoch;
     }
 
     /** Returns a copy that is capped at this end offset, and counts as committed in this leader epoch. */

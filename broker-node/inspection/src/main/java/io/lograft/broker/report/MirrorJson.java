@@ -43,7 +43,13 @@ public final class MirrorJson {
             Optional<Duration> lagMs,
             String note) {}
 
-    public record MirrorEnding(List<MirrorCopy> partitions, List<String> notes, List<Rewind> groupsAtRisk) {}
+    public record MirrorEnding(
+            List<MirrorCopy> partitions,
+            List<String> notes,
+            List<Rewind> groupsAtRisk,
+            List<SkippedByGroup> skippedRecords) {}
+
+    public record SkippedByGroup(String name, long recordCount, List<String> topics) {}
 
     public record Rewind(String name, List<String> topics, String rewindCommand) {}
 
@@ -112,6 +118,9 @@ public final class MirrorJson {
                 ending.notes(),
                 ending.groupsAtRisk().stream()
                         .map(group -> new Rewind(group.group(), group.topics(), group.command()))
+                        .toList(),
+                ending.skippedRecords().stream()
+                        .map(loss -> new SkippedByGroup(loss.group(), loss.recordCount(), loss.topics()))
                         .toList());
     }
 

@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionTransactionState;
+import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.SourceLogState;
@@ -180,10 +181,18 @@ final class LogSegmentMaintenance {
         return compactions
                 .plan(
                         contents.sealed().views(),
-                        Math.min(stableEnd, intactEnd),
+                        Math.min(Math.min(stableEnd, intactEnd), heldFrom(nowMs)),
                         contents.config().cleanup(),
                         nowMs)
                 .filter(plan -> damage.isEmpty() || plan.end() > plan.dirtyFrom());
+    }
+
+    private long heldFrom(long nowMs) {
+        CleanupConfig cleanup = contents.config().cleanup();
+        return cleanup.compacts() && cleanup.hold().isActive()
+                ? CompactionPolicy.heldFrom(
+                        contents.retained(), compactions.checkpoint().cleanedTo(), cleanup, nowMs)
+                : Long.MAX_VALUE;
     }
 
     /** The log start must be durable, or a restart could bring it back into the erased records. */

@@ -420,9 +420,7 @@ public final class PartitionLog {
 
     /** The segments, the oldest first and the one that is written to last. */
     public List<SegmentRetentionInfo> retained() {
-        return contents.segments().stream()
-                .map(segment -> contents.appendTimes().retained(segment, contents.epochs()))
-                .toList();
+        return contents.retained();
     }
 
     /** Gives this time to the records appended since the last call. Call it about once a second, with a trusted time. */

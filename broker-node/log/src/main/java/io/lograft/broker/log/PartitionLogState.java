@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.damage.ProducerStateGap;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
@@ -288,5 +289,12 @@ final class PartitionLogState {
                 segment.nextOffset(),
                 ProducerSnapshotCodec.encode(
                         producers, Optional.of(segment.summary(epochs.epochAt(segment.nextOffset() - 1)))));
+    }
+
+    /** Returns the sizes and times of all segments, the oldest first. */
+    List<SegmentRetentionInfo> retained() {
+        return segments().stream()
+                .map(segment -> appendTimes().retained(segment, epochs()))
+                .toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects the consumer groups that could skip records after a failover from a mirror's source cluster to this cluster.
@@ -37,8 +40,7 @@ public final class FailoverGroupsAtRisk {
             // The partitions are numbered without gaps.
             boolean areAll = numbers.last() == numbers.size() - 1
                     && !snapshot.ends().containsKey(new TopicPartition(topic, numbers.size()));
-            String some = numbers.stream().map(String::valueOf).collect(Collectors.joining(",", topic + ":", ""));
-            add(group, List.of(areAll ? topic : some));
+            add(group, List.of(areAll ? topic : entryOf(topic, numbers)));
         });
     }
 
@@ -47,6 +49,32 @@ public final class FailoverGroupsAtRisk {
         if (groups.size() < GROUPS_MAX || groups.containsKey(group)) {
             groups.computeIfAbsent(group, first -> new TreeSet<>()).addAll(topics);
         }
+    }
+
+    /** Adds those of the partitions that the group's entries do not name yet. */
+    public void addMissing(String group, Collection<TopicPartition> partitions, ClusterImage image) {
+        SortedSet<TopicPartition> missing = new TreeSet<>(partitions);
+        groups.getOrDefault(group, new TreeSet<>())
+                .forEach(entry -> partitionsOf(entry, image).forEach(missing::remove));
+        missing.stream()
+                .collect(Collectors.groupingBy(
+                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())))
+                .forEach((topic, numbers) -> add(group, List.of(entryOf(topic, numbers))));
+    }
+
+    private static String entryOf(String topic, Collection<Integer> partitions) {
+        return partitions.stream().map(String::valueOf).collect(Collectors.joining(",", topic + ":", ""));
+    }
+
+    /** Returns the partitions that an entry names. */
+    static List<TopicPartition> partitionsOf(String entry, ClusterImage image) {
+        String topic = topicOf(entry);
+        Stream<Integer> numbers = topic.equals(entry)
+                ? image.topic(topic).stream()
+                        .flatMap(found -> found.partitions().stream())
+                        .map(PartitionImage::partition)
+                : Stream.of(entry.substring(topic.length() + 1).split(",", -1)).map(Integer::valueOf);
+        return numbers.map(number -> new TopicPartition(topic, number)).toList();
     }
 
     /** The topic of an entry such as {@code orders:0,2}. */

@@ -14,25 +14,30 @@ import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * The state machine that makes a mirror's topics (read-only copies from a source cluster) writable. This change-over is
  * either a planned promotion, which first catches up with the source, or a failover, which does not contact the source.
  *
  * <p>A failover runs only these {@link Phase}s: stop copying (STOP), wait until all leaders have stopped (SETTLE), skip
- * the schema ids that the source may have assigned (SKIP_IDS), make the topics writable (COMPLETE), and wait until the
- * leaders know it (SPREAD). A promotion runs every phase of the enum in order, except SKIP_IDS.
+ * the schema ids that the source may have assigned (SKIP_IDS), make the topics writable (COMPLETE), wait until the
+ * leaders know it (SPREAD), and find the groups that skip records (READ_GROUPS). A promotion runs every phase of the enum in order, except SKIP_IDS.
  *
  * <p>Each change is persisted before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
  * either all topics are writable, or the metadata holds all that {@link MirrorChangeOverUndo} needs to roll the attempt
@@ -50,6 +55,8 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
     private static final long COMPLETE_MS = 30_000;
 
     private static final long SPREAD_MS = 5_000;
+    private static final long FOLLOW_DELETIONS_MS = 10_000;
+    private static final long READ_GROUPS_MS = 10_000;
 
     /**
      * An operator's request to promote or fail over a mirror's topics.
@@ -59,6 +66,21 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
     public record Request(String mirror, List<String> topics, boolean isFailover, long deadlineMs) {
         public TopicLink.State goal() {
             return isFailover ? TopicLink.State.FAILED_OVER : TopicLink.State.PROMOTED;
+        }
+
+        public RequestFailedException unknownTopic(String name) {
+            return new RequestFailedException(
+                    ErrorCode.UNKNOWN_TOPIC,
+                    "mirror " + mirror + " has no topic '" + TopicNameAndConfigValidator.abbreviate(name) + "'");
+        }
+
+        /** Returns the names of those of the request's topics whose links are wanted. */
+        public SortedSet<String> topicsIn(ClusterImage image, Predicate<TopicLink> isWanted) {
+            return image.mirrors().linksOf(mirror).stream()
+                    .filter(isWanted)
+                    .map(link -> image.topic(link.topic()).orElseThrow().name())
+                    .filter(name -> topics.isEmpty() || topics.contains(name))
+                    .collect(Collectors.toCollection(TreeSet::new));
         }
     }
 
@@ -83,6 +105,8 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
         /** Waits until all leaders have stopped, so that the end offsets are exact. */
         SETTLE,
         COPY_OFFSETS,
+        /** Waits a while until the copies have deleted what they held for the former offsets. */
+        FOLLOW_DELETIONS,
         /** These three fail if the source has changed while the copy stopped. */
         RECHECK_TOPICS,
         RECHECK_FREEZE,
@@ -91,7 +115,9 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
         SKIP_IDS,
         COMPLETE,
         /** Waits a moment until the leaders know, because Kafka's producers do not retry a refusal. */
-        SPREAD
+        SPREAD,
+        /** Reads the offsets here. It comes last, so that a missing coordinator cannot hold a failover up. */
+        READ_GROUPS
     }
 
     private final Request request;
@@ -107,6 +133,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
     private final SortedSet<String> open = new TreeSet<>();
     private SortedMap<String, TopicId> topics;
     private List<MirrorPartitionReport> copies = List.of();
+    private Set<String> copiedGroups = Set.of();
     private Phase phase;
     private boolean isResultPending;
     private boolean hasBegun;
@@ -140,10 +167,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
                         links.put(image.topic(link.topic()).orElseThrow().name(), link));
         for (String name : request.topics()) {
             if (!links.containsKey(name)) {
-                throw new RequestFailedException(
-                        ErrorCode.UNKNOWN_TOPIC,
-                        "mirror " + mirror.name() + " has no topic '" + TopicNameAndConfigValidator.abbreviate(name)
-                                + "'");
+                throw request.unknownTopic(name);
             }
         }
         SortedMap<String, TopicId> chosen = new TreeMap<>();
@@ -169,7 +193,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
             }
             boolean hasNothingToDo =
                     !hasBegun && topics.isEmpty() && (!endsMirror() || mirror.state() == Mirror.State.ENDED);
-            return hasNothingToDo ? succeed() : enterPhase(phase, image);
+            return hasNothingToDo && phase != Phase.READ_GROUPS ? readGroups(image, nowMs) : enterPhase(phase, image);
         } catch (RequestFailedException failure) {
             return giveUp(failure, image, nowMs);
         }
@@ -208,6 +232,9 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
             case WATCH, RECHECK_ENDS -> new MirrorChangeOverEffect.ReadEnds(names);
             case STOP -> step(Step.STOPPING, image);
             case COPY_OFFSETS -> new MirrorChangeOverEffect.CopyOffsets(names);
+            case FOLLOW_DELETIONS -> new MirrorChangeOverEffect.ReadStarts(names);
+            case READ_GROUPS ->
+                new MirrorChangeOverEffect.ReadGroups(request.topicsIn(image, link -> !link.isReadOnly()));
             case SKIP_IDS -> new MirrorChangeOverEffect.SkipSchemaIds(1 + jumpsOfSource(image));
             case COMPLETE ->
                 log.complete(
@@ -223,7 +250,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
 
     private MirrorChangeOverEffect onResult(MirrorChangeOverEvent event, ClusterImage image, long nowMs) {
         return switch (event) {
-            case MirrorChangeOverEvent.Failed(RequestFailedException error) -> onFailure(error, nowMs);
+            case MirrorChangeOverEvent.Failed(RequestFailedException error) -> onFailure(error, image, nowMs);
             case MirrorChangeOverEvent.TopicsSynced synced -> synced(synced, image);
             case MirrorChangeOverEvent.Done done when phase == Phase.SKIP_IDS -> complete(image, nowMs);
             case MirrorChangeOverEvent.Done done -> stored(image, nowMs);
@@ -255,14 +282,73 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
                     throw refusal(blockedReason);
                 });
                 notes.addAll(copied.notes());
-                yield enterPhase(Phase.RECHECK_TOPICS, image);
+                copiedGroups = copied.groups();
+                phaseEndMs = nowMs + FOLLOW_DELETIONS_MS;
+                yield enterPhase(
+                        undeleted(Map.of(), image).isEmpty() ? Phase.RECHECK_TOPICS : Phase.FOLLOW_DELETIONS, image);
+            }
+            case MirrorChangeOverEvent.StartsRead read -> onStarts(read.starts(), image, nowMs);
+            case MirrorChangeOverEvent.GroupsRead read -> {
+                nameGroups(read.groups());
+                yield succeed(read.groups());
             }
         };
     }
 
-    private MirrorChangeOverEffect onFailure(RequestFailedException error, long nowMs) {
+    private MirrorChangeOverEffect onStarts(Map<TopicPartition, Long> starts, ClusterImage image, long nowMs) {
+        List<TopicPartition> left = undeleted(starts, image);
+        if (!left.isEmpty()) {
+            if (nowMs < phaseEndMs) {
+                return retryLater();
+            }
+            notes.add("records that the source has deleted may still be here, in " + Amount.some(left));
+        }
+        return enterPhase(Phase.RECHECK_TOPICS, image);
+    }
+
+    private List<TopicPartition> undeleted(Map<TopicPartition, Long> starts, ClusterImage image) {
+        return copies.stream()
+                .map(MirrorPartitionReport::partition)
+                .filter(partition -> starts.getOrDefault(partition, 0L)
+                        < MirrorHoldPlanner.releasedStart(
+                                image, new PartitionId(topics.get(partition.topic()), partition.partition())))
+                .toList();
+    }
+
+    private MirrorChangeOverEffect readGroups(ClusterImage image, long nowMs) {
+        phaseEndMs = nowMs + READ_GROUPS_MS;
+        return enterPhase(Phase.READ_GROUPS, image);
+    }
+
+    private void nameGroups(MirrorLocalOffsets here) {
+        if (request.isFailover() || topics.isEmpty()) {
+            return;
+        }
+        MirrorLocalOffsets.noteOn(copiedGroups, "these groups continue at the source's offsets")
+                .ifPresent(notes::add);
+        List<String> others = here.offsets().stream()
+                .filter(offset -> topics.containsKey(offset.partition().topic()))
+                .map(offset -> offset.group().name())
+                .filter(name -> !copiedGroups.contains(name))
+                .toList();
+        MirrorLocalOffsets.noteOn(others, "these groups continue at offsets that are not the source's")
+                .ifPresent(notes::add);
+    }
+
+    private MirrorChangeOverEffect onFailure(RequestFailedException error, ClusterImage image, long nowMs) {
+        if (phase == Phase.FOLLOW_DELETIONS) {
+            return onStarts(Map.of(), image, nowMs);
+        }
         if (phase == Phase.SPREAD) {
-            return succeed();
+            return readGroups(image, nowMs);
+        }
+        if (phase == Phase.READ_GROUPS) {
+            if (nowMs < phaseEndMs) {
+                return retryLater();
+            }
+            notes.add("it is NOT known whether groups skip deleted records: " + error.getMessage()
+                    + ". Repeat the command before they start");
+            return succeed(MirrorLocalOffsets.NONE);
         }
         if (phase == Phase.COMPLETE && error.code().isRetriable()) {
             // The topics may be writable, so the source must stay as it is.
@@ -320,7 +406,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
     private MirrorChangeOverEffect onProgress(
             MirrorChangeOverEvent.ProgressCollected collected, ClusterImage image, long nowMs) {
         if (phase == Phase.SPREAD) {
-            return collected.isCurrent() || nowMs >= phaseEndMs ? succeed() : retryLater();
+            return collected.isCurrent() || nowMs >= phaseEndMs ? readGroups(image, nowMs) : retryLater();
         }
         copies = collected.copies().stream()
                 .filter(copy -> topics.containsKey(copy.partition().topic()))
@@ -443,11 +529,11 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
         return ends;
     }
 
-    private MirrorChangeOverEffect succeed() {
+    private MirrorChangeOverEffect succeed(MirrorLocalOffsets groups) {
         if (topics.isEmpty()) {
             notes.add("no topic was read-only any more");
         }
-        return new MirrorChangeOverEffect.Succeed(new TreeSet<>(topics.keySet()), List.copyOf(notes));
+        return new MirrorChangeOverEffect.Succeed(new TreeSet<>(topics.keySet()), List.copyOf(notes), groups);
     }
 
     private MirrorChangeOverEffect advanceUnlessBlocked(

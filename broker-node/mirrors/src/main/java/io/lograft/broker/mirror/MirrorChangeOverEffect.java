@@ -29,6 +29,12 @@ public sealed interface MirrorChangeOverEffect {
     /** Copies the groups' offsets for these topics. {@link MirrorChangeOverEvent.OffsetsCopied} */
     record CopyOffsets(SortedSet<String> topics) implements MirrorChangeOverEffect {}
 
+    /** Asks where these topics start here. {@link MirrorChangeOverEvent.StartsRead} */
+    record ReadStarts(SortedSet<String> topics) implements MirrorChangeOverEffect {}
+
+    /** Asks where the groups here stand in these topics. {@link MirrorChangeOverEvent.GroupsRead} */
+    record ReadGroups(SortedSet<String> topics) implements MirrorChangeOverEffect {}
+
     /** Lets the ids of new schemas jump so many times. {@link MirrorChangeOverEvent.Done} */
     record SkipSchemaIds(int jumpCount) implements MirrorChangeOverEffect {}
 
@@ -38,8 +44,9 @@ public sealed interface MirrorChangeOverEffect {
     /** Waits for this time. {@link MirrorChangeOverEvent.Done} */
     record Wait(long ms) implements MirrorChangeOverEffect {}
 
-    /** The run is over. These topics have become writable. */
-    record Succeed(SortedSet<String> topics, List<String> notes) implements MirrorChangeOverEffect {}
+    /** The run is over. These topics have become writable, and the groups stand at these offsets. */
+    record Succeed(SortedSet<String> topics, List<String> notes, MirrorLocalOffsets groups)
+            implements MirrorChangeOverEffect {}
 
     /** Ends the run with a failure. */
     record Fail(RequestFailedException cause) implements MirrorChangeOverEffect {}

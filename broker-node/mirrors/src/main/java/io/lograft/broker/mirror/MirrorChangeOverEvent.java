@@ -4,6 +4,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -49,5 +50,10 @@ public sealed interface MirrorChangeOverEvent {
             implements MirrorChangeOverEvent {}
 
     /** {@code blockedReason} says why no offsets were committed; empty if they were. */
-    record OffsetsCopied(Optional<String> blockedReason, List<String> notes) implements MirrorChangeOverEvent {}
+    record OffsetsCopied(Optional<String> blockedReason, Set<String> groups, List<String> notes)
+            implements MirrorChangeOverEvent {}
+
+    record StartsRead(SortedMap<TopicPartition, Long> starts) implements MirrorChangeOverEvent {}
+
+    record GroupsRead(MirrorLocalOffsets groups) implements MirrorChangeOverEvent {}
 }

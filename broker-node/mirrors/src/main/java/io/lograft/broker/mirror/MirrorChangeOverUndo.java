@@ -200,7 +200,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
 
     private MirrorChangeOverEffect end() {
         if (cause.isEmpty()) {
-            return new MirrorChangeOverEffect.Succeed(new TreeSet<>(), List.of());
+            return new MirrorChangeOverEffect.Succeed(new TreeSet<>(), List.of(), MirrorLocalOffsets.NONE);
         }
         return new MirrorChangeOverEffect.Fail(
                 frozen.isEmpty()

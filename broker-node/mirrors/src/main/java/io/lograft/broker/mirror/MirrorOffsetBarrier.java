@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Delays copying a consumer group's offsets from a mirror's source cluster until all records written before those
@@ -20,6 +21,9 @@ import java.util.stream.Collectors;
  * partition is copied that far. The source does not reveal which group writes where, so all groups wait for all
  * partitions. A lagging partition makes the copied offsets older, but never wrong.
  *
+ * <p>The offsets also need their input. So they are never released if the copy has skipped records that the source still
+ * had when they were read. Later offsets take their place.
+ *
  * <p>Does no I/O, and is not thread-safe.
  */
 public final class MirrorOffsetBarrier {
@@ -27,14 +31,20 @@ public final class MirrorOffsetBarrier {
     /**
      * The groups of a source at one time.
      *
+     * @param starts the source's log starts, read before the groups. A partition that is missing had none yet
      * @param ends the source's high watermarks, read after the groups
      * @param topicIds the source's ids of those topics
      */
     public record Snapshot(
             long atMs,
             SortedMap<String, GroupState> groups,
+            Map<TopicPartition, Long> starts,
             SortedMap<TopicPartition, Long> ends,
             Map<String, TopicId> topicIds) {
+
+        public long start(TopicPartition partition) {
+            return starts.getOrDefault(partition, 0L);
+        }
 
         /** The partitions whose copy ends before the source's did. One that has no copy yet ends at 0. */
         public List<TopicPartition> behind(Copies copies) {
@@ -49,6 +59,11 @@ public final class MirrorOffsetBarrier {
     public interface Copies {
         /** Returns the known local end offsets, for only the topic incarnations that the snapshot saw. */
         Map<TopicPartition, Long> endsFor(Snapshot snapshot);
+
+        /** Returns true if a copy may have skipped records that the source had at the time of the snapshot. */
+        default boolean haveGapsIn(Snapshot snapshot) {
+            return false;
+        }
     }
 
     /**
@@ -56,16 +71,35 @@ public final class MirrorOffsetBarrier {
      * no snapshot.
      */
     public static Copies copies(ClusterImage image, List<MirrorPartitionReport> reports) {
-        return snapshot -> reports.stream()
-                .filter(copy -> copy.endOffset() >= 0 && !copy.state().equals(MirrorPartitionReport.FAILED))
-                .filter(copy -> snapshot.ends().containsKey(copy.partition()))
-                .filter(copy -> image.topic(copy.partition().topic())
-                        .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
-                        .filter(link -> SourceClusterMetadata.mayBeSame(
-                                link.origin().topicId(),
-                                snapshot.topicIds().get(copy.partition().topic())))
-                        .isPresent())
-                .collect(Collectors.toMap(MirrorPartitionReport::partition, MirrorPartitionReport::endOffset));
+        return new ReportedCopies(image, reports);
+    }
+
+    private record ReportedCopies(ClusterImage image, List<MirrorPartitionReport> reports) implements Copies {
+        @Override
+        public Map<TopicPartition, Long> endsFor(Snapshot snapshot) {
+            return reportsFor(snapshot)
+                    .collect(Collectors.toMap(MirrorPartitionReport::partition, MirrorPartitionReport::endOffset));
+        }
+
+        @Override
+        public boolean haveGapsIn(Snapshot snapshot) {
+            return reportsFor(snapshot)
+                    .anyMatch(copy -> snapshot.start(copy.partition())
+                            < Math.min(
+                                    copy.completeFromOffset(), snapshot.ends().get(copy.partition())));
+        }
+
+        private Stream<MirrorPartitionReport> reportsFor(Snapshot snapshot) {
+            return reports.stream()
+                    .filter(copy -> copy.endOffset() >= 0 && !copy.state().equals(MirrorPartitionReport.FAILED))
+                    .filter(copy -> snapshot.ends().containsKey(copy.partition()))
+                    .filter(copy -> image.topic(copy.partition().topic())
+                            .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
+                            .filter(link -> SourceClusterMetadata.mayBeSame(
+                                    link.origin().topicId(),
+                                    snapshot.topicIds().get(copy.partition().topic())))
+                            .isPresent());
+        }
     }
 
     /** A copy that always lags never reaches the newest snapshot, so the oldest is kept too. Null if none waits. */
@@ -86,12 +120,12 @@ public final class MirrorOffsetBarrier {
      * not expire here while newer ones wait.
      */
     public Optional<Snapshot> reached(Copies copies) {
-        if (newest != null && newest.behind(copies).isEmpty()) {
+        if (newest != null && newest.behind(copies).isEmpty() && !copies.haveGapsIn(newest)) {
             inEffect = newest;
             oldest = null;
             newest = null;
         } else if (oldest != null && oldest.behind(copies).isEmpty()) {
-            inEffect = oldest;
+            inEffect = copies.haveGapsIn(oldest) ? inEffect : oldest;
             oldest = newest;
         }
         return Optional.ofNullable(inEffect)

@@ -1,9 +1,11 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.mirror.SourceClusterClient.Position;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -17,8 +19,9 @@ import java.util.TreeMap;
  *       progress here, even while the group has no members.
  * </ul>
  *
- * <p>To recognize such progress, the policy keeps the last source offset that it handled for each group and partition.
- * Until it has one, it only moves the local offset forward. Does no I/O. Not thread-safe.
+ * <p>An offset that a mirror has committed is no such progress, so it also follows a source that has gone back, as after a
+ * reset or an unclean election. Below metadata version 8 such an offset has no mark, and is recognized only by the last
+ * source offset that this policy has handled. Does no I/O. Not thread-safe.
  */
 public final class MirrorOffsetCommitPolicy {
     /** An offset that does not change is committed again after this time, or it would expire here. */
@@ -26,7 +29,28 @@ public final class MirrorOffsetCommitPolicy {
 
     private record Handled(Position position, long atMs) {}
 
+    /** A group's offset in this cluster, and whether a mirror has committed it. */
+    public record LocalOffset(long offset, boolean isMirrored) {}
+
+    private record Seen(long offset, long atMs) {}
+
     private final Map<String, Map<TopicPartition, Handled>> handled = new HashMap<>();
+
+    /** The mirrored offsets here that are above the source's, and wait for a later read of the source. */
+    private final Map<String, Map<TopicPartition, Seen>> ahead = new HashMap<>();
+
+    private Map<String, TopicId> topicIds = Map.of();
+
+    /** Takes the ids of the topics here. A topic that was recreated has lost its offsets, so they are due again. */
+    public void useTopics(Map<String, TopicId> ids) {
+        if (!ids.equals(topicIds)) {
+            handled.values()
+                    .forEach(ofGroup -> ofGroup.keySet()
+                            .removeIf(partition ->
+                                    !Objects.equals(ids.get(partition.topic()), topicIds.get(partition.topic()))));
+            topicIds = ids;
+        }
+    }
 
     /**
      * Returns the source offsets that must be compared with the local group's; {@code ends} has the partitions that are
@@ -47,27 +71,55 @@ public final class MirrorOffsetCommitPolicy {
         return due;
     }
 
-    /** Those of the due offsets that are to be committed, given the group's offsets here. */
+    /**
+     * Returns those of the due offsets that are to be committed, given the group's offsets here.
+     *
+     * @param readAtMs when the due offsets were read. They lower a mirrored offset only if that was here before, because
+     *     another broker may have copied it from a later read
+     */
     public Map<TopicPartition, Position> commits(
-            String group, Map<TopicPartition, Position> due, Map<TopicPartition, Long> here) {
-        Map<TopicPartition, Position> commits = new TreeMap<>(due);
-        commits.entrySet()
-                .removeIf(entry -> !replaces(entry.getValue(), last(group, entry.getKey()), here.get(entry.getKey())));
+            String group,
+            Map<TopicPartition, Position> due,
+            Map<TopicPartition, LocalOffset> here,
+            long readAtMs,
+            long nowMs) {
+        Map<TopicPartition, Seen> before = ahead.getOrDefault(group, Map.of());
+        Map<TopicPartition, Seen> waiting = new HashMap<>();
+        Map<TopicPartition, Position> commits = new TreeMap<>();
+        due.forEach((partition, wanted) -> {
+            LocalOffset local = here.get(partition);
+            if (replaces(wanted, last(group, partition), local)) {
+                commits.put(partition, wanted);
+            } else if (local.isMirrored()) {
+                Seen known = before.get(partition);
+                Seen seen = known != null && known.offset() == local.offset() ? known : new Seen(local.offset(), nowMs);
+                if (seen.atMs() < readAtMs) {
+                    commits.put(partition, wanted);
+                } else {
+                    waiting.put(partition, seen);
+                }
+            }
+        });
+        ahead.put(group, waiting);
         return commits;
     }
 
-    private static boolean replaces(Position wanted, Handled last, Long here) {
-        if (here == null || (last != null && last.position().offset() == here)) {
+    private static boolean replaces(Position wanted, Handled last, LocalOffset here) {
+        if (here == null || (last != null && last.position().offset() == here.offset())) {
             return true;
         }
         boolean isRenewal = last != null && last.position().equals(wanted);
-        return !isRenewal && here <= wanted.offset();
+        return !isRenewal && here.offset() <= wanted.offset();
     }
 
     /** The commits that followed from these due offsets have succeeded. */
     public void done(String group, Map<TopicPartition, Position> due, long nowMs) {
         Map<TopicPartition, Handled> ofGroup = handled.computeIfAbsent(group, first -> new HashMap<>());
-        due.forEach((partition, position) -> ofGroup.put(partition, new Handled(position, nowMs)));
+        due.forEach((partition, position) -> {
+            if (!ahead.getOrDefault(group, Map.of()).containsKey(partition)) {
+                ofGroup.put(partition, new Handled(position, nowMs));
+            }
+        });
     }
 
     /**
@@ -81,6 +133,7 @@ public final class MirrorOffsetCommitPolicy {
     /** Forgets the groups that the source no longer has. */
     public void retain(Set<String> groups) {
         handled.keySet().retainAll(groups);
+        ahead.keySet().retainAll(groups);
     }
 
     /** Returns the last handled offset, or null. */

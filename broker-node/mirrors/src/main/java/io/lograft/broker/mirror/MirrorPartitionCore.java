@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.retention.DeletionDelayTracker;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.record.ChunkBuilder;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class MirrorPartitionCore {
     public record FetchPosition(long offset, int lastEpoch) {}
 
     private final MirrorLagTracker lag;
+    private final DeletionDelayTracker sourceDeletions = new DeletionDelayTracker();
     private Phase phase = Phase.STOPPED;
     private String lastError = "";
     private long retryAtMs;
@@ -90,6 +92,9 @@ public final class MirrorPartitionCore {
     private long committedOffset;
     private long wantedStartOffset;
     private long advancedStartOffset;
+
+    /** An earlier leader may have skipped anything below the source's log start, which is unknown until it answers. */
+    private long completeFromOffset = Long.MAX_VALUE;
 
     public MirrorPartitionCore(long nowMs) {
         lag = new MirrorLagTracker(nowMs);
@@ -184,6 +189,9 @@ public final class MirrorPartitionCore {
     }
 
     private void onFetchResult(MirrorFetchResult response, long nowMs, List<MirrorPartitionEffect> effects) {
+        if (response instanceof MirrorFetchResult.Records records) {
+            completeFromOffset = Math.clamp(records.logStartOffset(), 0, completeFromOffset);
+        }
         switch (response) {
             case MirrorFetchResult.Unavailable(String reason) -> interrupt(reason, nowMs);
             case MirrorFetchResult.Throttled throttled -> throttledAtMs = nowMs;
@@ -273,7 +281,9 @@ public final class MirrorPartitionCore {
         suspectedSinceMs = NEVER;
         // A compacted topic that kept deleted records could keep a key whose tombstone it never got.
         if (!opened.keepsRecords() || opened.isCompacted()) {
-            wantedStartOffset = Math.max(wantedStartOffset, response.logStartOffset());
+            // Usually the partition's hold moves first, when the offsets from after the deletion have been copied.
+            sourceDeletions.wantedBelow(response.logStartOffset(), opened.deletionDelayMs(), nowMs);
+            wantedStartOffset = Math.max(wantedStartOffset, sourceDeletions.dueBelow());
         }
         followLogStart(effects);
     }
@@ -298,13 +308,13 @@ public final class MirrorPartitionCore {
                 && lag.incompleteMillis(nowMs) > Math.max(opened.tombstoneMs(), TOMBSTONE_MS_MIN);
     }
 
-    /** The source's log starts after the copy's end. That is a loss, unless nothing was copied yet. */
+    /** The source's log starts after the copy's end. A compacted copy may lack tombstones now, so it keeps nothing older. */
     private void skipTo(long sourceStart, List<MirrorPartitionEffect> effects) {
-        if (nextOffset == 0) {
+        if (nextOffset == 0 || opened.isCompacted()) {
             wantedStartOffset = sourceStart;
-        } else {
-            effects.add(new MirrorPartitionEffect.ReportGap(new TopicLink.Gap(nextOffset, sourceStart)));
         }
+        completeFromOffset = sourceStart;
+        effects.add(new MirrorPartitionEffect.ReportGap(new TopicLink.Gap(nextOffset, sourceStart)));
         ChunkBuilder chunk = new ChunkBuilder(nextOffset);
         chunk.fillTo(sourceStart);
         append(chunk, -1, effects);
@@ -356,6 +366,11 @@ public final class MirrorPartitionCore {
 
     public Phase phase() {
         return phase;
+    }
+
+    /** Below this offset, the copy may lack records that the source deleted before they were copied. */
+    public long completeFromOffset() {
+        return completeFromOffset;
     }
 
     public boolean isAppending() {

@@ -16,6 +16,7 @@ public sealed interface MirrorPartitionEffect {
     /** Deletes the records below this offset, which is committed. */
     record AdvanceLogStart(long offset) implements MirrorPartitionEffect {}
 
+    /** Stores a gap before the append that fills it. One from offset 0 is no loss unless groups' offsets were copied. */
     record ReportGap(TopicLink.Gap gap) implements MirrorPartitionEffect {}
 
     record ReportFailure(String reason) implements MirrorPartitionEffect {}

@@ -9,8 +9,15 @@ public sealed interface MirrorPartitionEvent {
      * @param keepsRecords true if the local topic has its own retention
      * @param tombstoneMs the source's {@code delete.retention.ms}
      * @param behindMs the time since the copy was last recorded as caught up; 0 if it never was
+     * @param deletionDelayMs the time after which the copy follows a deletion even if groups need the records
      */
-    record Opened(MirrorLocalLogTail tail, boolean isCompacted, boolean keepsRecords, long tombstoneMs, long behindMs)
+    record Opened(
+            MirrorLocalLogTail tail,
+            boolean isCompacted,
+            boolean keepsRecords,
+            long tombstoneMs,
+            long behindMs,
+            long deletionDelayMs)
             implements MirrorPartitionEvent {}
 
     /** The requested fetch is in flight. */

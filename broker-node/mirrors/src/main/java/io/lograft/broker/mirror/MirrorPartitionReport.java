@@ -8,9 +8,16 @@ import io.lograft.model.TopicPartition;
  * @param state one of this record's string constants, as {@code mirror.proto} lists them
  * @param endOffset the offset after the committed records; -1 if it is not known
  * @param sourceEndOffset the source partition's end offset in its last response, or -1
+ * @param completeFromOffset see {@link MirrorPartitionCore#completeFromOffset}
  */
 public record MirrorPartitionReport(
-        TopicPartition partition, String state, long endOffset, long sourceEndOffset, long lagMs, String note) {
+        TopicPartition partition,
+        String state,
+        long endOffset,
+        long sourceEndOffset,
+        long lagMs,
+        String note,
+        long completeFromOffset) {
     public static final String MIRRORING = "mirroring";
     public static final String WAITING = "waiting";
 

@@ -39,7 +39,13 @@ public sealed interface MirrorTopicPlan {
             List<Long> keptOffsets,
             Map<Integer, Long> caughtUpAtMs,
             boolean mayMissTombstones)
-            implements MirrorTopicPlan {}
+            implements MirrorTopicPlan {
+
+        /** Returns true if a partition that ends here at this offset need not be copied again. */
+        public boolean keeps(int partition, long endOffset) {
+            return !mayMissTombstones && endOffset <= (partition < keptOffsets.size() ? keptOffsets.get(partition) : 0);
+        }
+    }
 
     /** It is a copy of a topic of this cluster. */
     record Cycle() implements MirrorTopicPlan {}

@@ -64,6 +64,10 @@ public record MirroredTopicConfig(SortedMap<String, String> values, SortedMap<St
     }
 
     boolean isCompacted() {
+        return isCompacted(values);
+    }
+
+    static boolean isCompacted(Map<String, String> values) {
         return values.getOrDefault(RetentionSettingTable.CLEANUP_POLICY.topicKey(), "")
                 .contains("compact");
     }

@@ -9,18 +9,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
+import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class MirrorChangeOverTest {
@@ -72,6 +81,49 @@ final class MirrorChangeOverTest {
         assertThat(floor(moved)).isZero();
         assertThat(model.failOver().notes()).anyMatch(note -> note.contains("below metadata version 7"));
         assertThat(floor(model)).isZero();
+    }
+
+    @Test
+    void aPromotionWaitsAWhileForTheDeletionsThatWereHeld() {
+        for (long start : List.of(0L, 5L)) {
+            ModelChangeOver held = new ModelChangeOver(MetadataVersion.LATEST);
+            held.change(new MirrorChange.MoveHolds(
+                    held.link("a").topic(), new TreeMap<>(Map.of(0, new MirrorHold(5, 5, List.of())))));
+            Run run = held.promote().until(MirrorChangeOverEffect.ReadStarts.class::isInstance);
+            run.until(MirrorChangeOverEffect.Wait.class::isInstance);
+            held.start = start;
+
+            assertThat(run.notes())
+                    .isEqualTo(
+                            start == 5
+                                    ? List.of()
+                                    : List.of("records that the source has deleted may still be here, in a-0"));
+            assertThat(held.link("a").holds()).isEmpty();
+        }
+    }
+
+    @Test
+    void aPromotionNamesTheGroupsWithAndWithoutTheSourcesOffsets() {
+        model.copiedGroups = Set.of("billing");
+        model.groups = Optional.of(new MirrorLocalOffsets(
+                Stream.of("billing", "audit")
+                        .map(name -> new Offset(new Group(name, false, false), new TopicPartition("a", 0), 1, 0))
+                        .toList(),
+                new TreeMap<>()));
+
+        assertThat(model.promote().notes())
+                .containsExactly(
+                        "these groups continue at the source's offsets: billing",
+                        "these groups continue at offsets that are not the source's: audit");
+    }
+
+    @Test
+    void aFailoverSucceedsWithoutCoordinatorsAndSaysWhatItDoesNotKnow() {
+        model.groups = Optional.empty();
+
+        assertThat(model.failOver().notes()).anyMatch(note -> note.startsWith("it is NOT known"));
+        assertThat(model.states()).containsOnly(FAILED_OVER);
+        assertThat(model.failOver().notes()).anyMatch(note -> note.startsWith("it is NOT known"));
     }
 
     private static long floor(ModelChangeOver of) {

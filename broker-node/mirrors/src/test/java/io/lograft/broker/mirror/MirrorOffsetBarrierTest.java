@@ -78,7 +78,11 @@ final class MirrorOffsetBarrierTest {
 
         atRisk.add(
                 new Snapshot(
-                        0, new TreeMap<>(Map.of("stage", group)), new TreeMap<>(Map.of(IN, 1L, second, 1L)), Map.of()),
+                        0,
+                        new TreeMap<>(Map.of("stage", group)),
+                        Map.of(),
+                        new TreeMap<>(Map.of(IN, 1L, second, 1L)),
+                        Map.of()),
                 "stage",
                 IN::equals);
 
@@ -98,6 +102,10 @@ final class MirrorOffsetBarrierTest {
     private static Snapshot reading(long done) {
         GroupState stage = new GroupState(true, Map.of(IN, new Position(done, "")), GroupState.Kind.CONSUMERS);
         return new Snapshot(
-                done, new TreeMap<>(Map.of("stage", stage)), new TreeMap<>(Map.of(IN, 100L, OUT, done)), Map.of());
+                done,
+                new TreeMap<>(Map.of("stage", stage)),
+                Map.of(),
+                new TreeMap<>(Map.of(IN, 100L, OUT, done)),
+                Map.of());
     }
 }

@@ -2,7 +2,9 @@ package io.lograft.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient.Position;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class MirrorOffsetCommitPolicyTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private final Map<TopicPartition, Long> here = new HashMap<>();
+    private final Map<TopicPartition, LocalOffset> here = new HashMap<>();
     private MirrorOffsetCommitPolicy policy = new MirrorOffsetCommitPolicy();
     private long nowMs;
 
@@ -33,7 +35,7 @@ class MirrorOffsetCommitPolicyTest {
     @Test
     void aGroupThatHasMovedHereDoesNotFallBack() {
         copy(40, 100);
-        here.put(ORDERS, 80L);
+        here.put(ORDERS, new LocalOffset(80, false));
         assertThat(copy(41, 100)).isEmpty();
         policy = new MirrorOffsetCommitPolicy();
         assertThat(copy(41, 100)).isEmpty();
@@ -44,9 +46,32 @@ class MirrorOffsetCommitPolicyTest {
         copy(40, 100);
         nowMs += MirrorOffsetCommitPolicy.RENEWAL_MS;
         assertThat(copy(40, 100)).contains(40L);
-        here.put(ORDERS, 0L);
+        here.put(ORDERS, new LocalOffset(0, false));
         nowMs += MirrorOffsetCommitPolicy.RENEWAL_MS;
         assertThat(copy(40, 100)).isEmpty();
+    }
+
+    @Test
+    void anotherBrokersCopyFollowsASourceThatHasGoneBackOnceItIsReadAgain() {
+        copy(90, 100);
+        policy = new MirrorOffsetCommitPolicy();
+
+        assertThat(copy(10, 100))
+                .as("this read may be older than the other broker's")
+                .isEmpty();
+        nowMs++;
+        assertThat(copy(10, 100)).contains(10L);
+    }
+
+    @Test
+    void aTopicThatIsCopiedAgainGetsItsIdleOffsetsAgain() {
+        policy.useTopics(Map.of("orders", new TopicId(1, 1)));
+        copy(40, 100);
+        here.clear();
+        policy.useTopics(Map.of("orders", new TopicId(2, 2)));
+
+        assertThat(policy.hasHandled("g", ORDERS)).isFalse();
+        assertThat(copy(40, 100)).contains(40L);
     }
 
     @Test
@@ -57,9 +82,10 @@ class MirrorOffsetCommitPolicyTest {
     private Optional<Long> copy(long atSource, long end) {
         Map<TopicPartition, Position> due =
                 policy.due("g", Map.of(ORDERS, new Position(atSource, "")), Map.of(ORDERS, end), nowMs);
-        Optional<Long> commit =
-                Optional.ofNullable(policy.commits("g", due, here).get(ORDERS)).map(Position::offset);
-        commit.ifPresent(offset -> here.put(ORDERS, offset));
+        Optional<Long> commit = Optional.ofNullable(
+                        policy.commits("g", due, here, nowMs, nowMs).get(ORDERS))
+                .map(Position::offset);
+        commit.ifPresent(offset -> here.put(ORDERS, new LocalOffset(offset, true)));
         policy.done("g", due, nowMs);
         return commit;
     }

@@ -232,6 +232,39 @@ class MirrorPartitionCoreTest {
     }
 
     @Test
+    void aDeletionThatNoHoldReleasesIsFollowedAfterTheDelay() {
+        copy.deletionDelayMs = 60_000;
+        source.write(5, Compression.NONE);
+        copy.settle();
+        source.deleteBelow(5);
+        copy.settle();
+        assertThat(copy.visible()).hasSize(5);
+
+        copy.pass(50_000);
+        copy.settle();
+        assertThat(copy.start()).isEqualTo(5);
+    }
+
+    @Test
+    void aNewLeaderDoubtsAllThatTheSourceHasDeleted() {
+        source.write(5, Compression.NONE);
+        copy.settle();
+        source.deleteBelow(3);
+        copy.settle();
+        assertThat(copy.core().completeFromOffset()).isZero();
+
+        source.write(2, Compression.NONE);
+        source.deleteBelow(7);
+        copy.settle();
+        assertThat(copy.core().completeFromOffset()).isEqualTo(7);
+
+        copy.changeLeader(true);
+        assertThat(copy.core().completeFromOffset()).isEqualTo(Long.MAX_VALUE);
+        copy.settle();
+        assertThat(copy.core().completeFromOffset()).isEqualTo(7);
+    }
+
+    @Test
     void aCopyThatMayHaveMissedTombstonesStopsUntilItIsResumed() {
         copy.isCompacted = true;
         source.write(1, Compression.NONE);

@@ -63,6 +63,7 @@ final class MirroredQueueSyncPlanTest {
         barrier.add(new MirrorOffsetBarrier.Snapshot(
                 0,
                 new TreeMap<>(Map.of("mail", queue)),
+                Map.of(),
                 new TreeMap<>(Map.of(JOBS, 100L, RESULTS, finished)),
                 Map.of()));
     }

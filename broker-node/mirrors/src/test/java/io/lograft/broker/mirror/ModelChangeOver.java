@@ -19,6 +19,7 @@ import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,6 +44,11 @@ final class ModelChangeOver {
     boolean mayAlter = true;
     long sourceEnd = END;
     int schemaJumpCount;
+    long start;
+    Set<String> copiedGroups = Set.of();
+
+    /** Empty while the coordinators here do not answer. */
+    Optional<MirrorLocalOffsets> groups = Optional.of(MirrorLocalOffsets.NONE);
 
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private long nowMs;
@@ -160,6 +166,12 @@ final class ModelChangeOver {
                 schemaJumpCount += count;
                 yield new MirrorChangeOverEvent.Done();
             }
+            case MirrorChangeOverEffect.ReadStarts read ->
+                new MirrorChangeOverEvent.StartsRead(ends(read.topics(), start));
+            case MirrorChangeOverEffect.ReadGroups read ->
+                groups.<MirrorChangeOverEvent>map(MirrorChangeOverEvent.GroupsRead::new)
+                        .orElse(new MirrorChangeOverEvent.Failed(
+                                new RequestFailedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no coordinator")));
             case MirrorChangeOverEffect.Succeed over -> throw new AssertionError(over);
             case MirrorChangeOverEffect.Fail over -> throw new AssertionError(over);
             case MirrorChangeOverEffect any
@@ -173,7 +185,7 @@ final class ModelChangeOver {
                         skipped,
                         List.of());
             case MirrorChangeOverEffect.CopyOffsets copy ->
-                new MirrorChangeOverEvent.OffsetsCopied(Optional.empty(), List.of());
+                new MirrorChangeOverEvent.OffsetsCopied(Optional.empty(), copiedGroups, List.of());
             case MirrorChangeOverEffect.ReadAccess read -> {
                 SortedMap<String, Access> access = new TreeMap<>();
                 read.topics()
@@ -213,9 +225,12 @@ final class ModelChangeOver {
     }
 
     MetadataCommandReply change(MirrorChange change) {
-        MetadataCommand command = new MetadataCommand.AlterMirror(change);
+        return submit(new MetadataCommand.AlterMirror(change));
+    }
+
+    MetadataCommandReply submit(MetadataCommand command) {
         if (command.neededVersion() > image().metadataVersion()) {
-            throw new AssertionError(change + " needs a later metadata version");
+            throw new AssertionError(command + " needs a later metadata version");
         }
         return metadata.submit(command).join();
     }
@@ -224,7 +239,7 @@ final class ModelChangeOver {
         String state = link(topic).state() == TopicLink.State.MIRRORING
                 ? MirrorPartitionReport.MIRRORING
                 : MirrorPartitionReport.STOPPED;
-        return new MirrorPartitionReport(new TopicPartition(topic, 0), state, END, sourceEnd, 0, "");
+        return new MirrorPartitionReport(new TopicPartition(topic, 0), state, END, sourceEnd, 0, "", 0);
     }
 
     private static SortedMap<TopicPartition, Long> ends(SortedSet<String> topics, long end) {

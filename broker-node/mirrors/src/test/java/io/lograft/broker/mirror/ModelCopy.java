@@ -24,6 +24,7 @@ final class ModelCopy {
     boolean isCompacted;
     boolean keepsRecords;
     boolean isDiskFull;
+    long deletionDelayMs;
 
     private final ModelSource source;
     private final List<RecordBatch> log = new ArrayList<>();
@@ -64,7 +65,8 @@ final class ModelCopy {
                     isCompacted,
                     keepsRecords,
                     0,
-                    storedAtMs.map(atMs -> nowMs - atMs).orElse(0L)));
+                    storedAtMs.map(atMs -> nowMs - atMs).orElse(0L),
+                    deletionDelayMs));
         }
         copy.nextRead().ifPresent(place -> {
             on(new MirrorPartitionEvent.ReadSent());
@@ -109,7 +111,11 @@ final class ModelCopy {
                     assertThat(offset).isLessThanOrEqualTo(committed);
                     start = Math.max(start, offset);
                 }
-                case MirrorPartitionEffect.ReportGap(TopicLink.Gap gap) -> gaps.add(gap);
+                case MirrorPartitionEffect.ReportGap(TopicLink.Gap gap) -> {
+                    if (gap.fromOffset() > 0) {
+                        gaps.add(gap);
+                    }
+                }
                 case MirrorPartitionEffect.ReportFailure(String reason) -> failures.add(reason);
             }
         }

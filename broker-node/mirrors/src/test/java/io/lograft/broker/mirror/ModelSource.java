@@ -93,7 +93,7 @@ public final class ModelSource {
         }
     }
 
-    void deleteBelow(long offset) {
+    public void deleteBelow(long offset) {
         start = Math.max(start, Math.min(offset, stableOffset()));
         log.removeIf(batch -> batch.nextOffset() <= start);
         visible.headMap(start).clear();

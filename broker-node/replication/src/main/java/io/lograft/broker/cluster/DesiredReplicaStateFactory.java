@@ -2,6 +2,7 @@ package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
@@ -10,6 +11,7 @@ import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TopicReadOnlyReason;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.DynamicSettings;
@@ -68,7 +70,11 @@ final class DesiredReplicaStateFactory {
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
-        LogConfig log = logConfig(defaults.log(), settings, topic.internalTopic());
+        LogConfig log = withMirrorHold(
+                logConfig(defaults.log(), settings, topic.internalTopic()),
+                image,
+                new PartitionId(topic.id(), partition.partition()),
+                defaults);
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
@@ -84,6 +90,18 @@ final class DesiredReplicaStateFactory {
                         defaults.tier().with(settings),
                         image.remote().log(new PartitionId(topic.id(), partition.partition()))),
                 topic.growth().gapsOf(partition.partition()));
+    }
+
+    private static LogConfig withMirrorHold(
+            LogConfig log, ClusterImage image, PartitionId partition, ReplicaDefaults defaults) {
+        return image.mirrors()
+                .link(partition.topic())
+                .filter(link -> image.supports(Feature.MIRROR_HOLDS))
+                .map(link -> new DeletionHold(
+                        link.hold(partition.partition()).neededFromOffset(),
+                        defaults.log().cleanup().hold().delayMs()))
+                .map(hold -> log.withCleanup(log.cleanup().with(hold)))
+                .orElse(log);
     }
 
     private static Optional<TopicReadOnlyReason> ban(TopicImage topic, Optional<TopicLink> link) {

@@ -16,6 +16,7 @@ import io.lograft.broker.group.GroupMigrationPolicy;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheConfig;
@@ -28,6 +29,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -335,7 +337,8 @@ final class BrokerConfigBuilder {
                 policies.contains(RetentionSettingTable.DELETE),
                 policies.contains(RetentionSettingTable.COMPACT),
                 retention,
-                compaction);
+                compaction,
+                new DeletionHold(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY)));
     }
 
     private CleanerConfig cleaner() throws ConfigException {

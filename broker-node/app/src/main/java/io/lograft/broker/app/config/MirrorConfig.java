@@ -9,12 +9,14 @@ import java.util.Optional;
  *
  * @param directory holds the files with the source clusters' credentials; empty for none
  */
-public record MirrorConfig(Optional<String> directory, Duration offsetsInterval, Duration topicsInterval) {
+public record MirrorConfig(
+        Optional<String> directory, Duration offsetsInterval, Duration topicsInterval, Duration deletionDelay) {
 
     static MirrorConfig of(BrokerConfigValues values) throws ConfigException {
         return new MirrorConfig(
                 values.optional(MirrorSettingTable.MIRROR_CONFIG_DIR),
                 Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_OFFSETS_INTERVAL)),
-                Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_TOPICS_INTERVAL)));
+                Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_TOPICS_INTERVAL)),
+                Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_DELETION_DELAY)));
     }
 }

@@ -166,6 +166,12 @@ public enum Invariant {
     CHANGE_OVER_ENDS,
     /** After a failover, a group that is not named as at risk skips no input whose output is missing. */
     NO_INPUT_SKIPPED_AFTER_FAILOVER,
+    /** Until the delay is over, a standby keeps the copied records that its groups read again after a failover. */
+    OFFSETS_KEEP_THEIR_RECORDS,
+    /** A failover names each group that skips deleted records, with at least their number. */
+    SKIPPED_RECORDS_ARE_NAMED,
+    /** After the way back, each input that the new cluster had has its result, or is read again. */
+    NO_INPUT_SKIPPED_AFTER_WAY_BACK,
     /** After a failover, each partition continues above all offsets of its source. */
     FAILOVER_REUSES_NO_OFFSET,
 

@@ -1,6 +1,8 @@
 package io.lograft.broker.log.compact;
 
+import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import java.util.List;
 
 /**
@@ -84,6 +86,24 @@ public final class CompactionPolicy {
                 && dirtyBytes > 0
                 && (plan.dirtyRatio() > rules.dirtyRatioMin() || lagMs > rules.lagMaxMs());
         return new Plan(start, end, cleanBytes, dirtyBytes, lagMs, isDue);
+    }
+
+    /**
+     * Returns the offset at which a hold stops compaction. A held segment is compacted once it could have been for the
+     * hold's delay. What is compacted already is not held, so that its tombstones still go.
+     */
+    public static long heldFrom(
+            List<SegmentRetentionInfo> segments, long cleanedTo, CleanupConfig cleanup, long nowMs) {
+        long lagMinMs = cleanup.compaction().lagMinMs();
+        long beforeDelayMs = nowMs - cleanup.hold().delayMs();
+        return segments.stream()
+                .filter(segment -> segment.nextOffset()
+                        > Math.max(cleanedTo, cleanup.hold().fromOffset()))
+                .filter(segment -> segment.lastAppendMs() > beforeDelayMs
+                        || (lagMinMs > 0 && segment.maxTimestampMs() > beforeDelayMs - lagMinMs))
+                .mapToLong(SegmentRetentionInfo::baseOffset)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** A compaction with little memory may have stopped within a segment: its bytes are shared out by offsets. */

@@ -6,9 +6,19 @@ package io.lograft.broker.log.config;
  * @param deletes true if old segments are deleted ({@code cleanup.policy} contains "delete")
  * @param compacts true if only the last record of each key is kept ({@code cleanup.policy} contains "compact")
  */
-public record CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
+public record CleanupConfig(
+        boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction, DeletionHold hold) {
 
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =
             new CleanupConfig(true, false, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS);
+
+    /** Creates a policy that holds no record. */
+    public CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
+        this(deletes, compacts, retention, compaction, DeletionHold.NONE);
+    }
+
+    public CleanupConfig with(DeletionHold other) {
+        return new CleanupConfig(deletes, compacts, retention, compaction, other);
+    }
 }

@@ -3,7 +3,10 @@ package io.lograft.broker.log.compact;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.compact.CompactionPolicy.Plan;
+import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.DeletionHold;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +31,19 @@ final class CompactionPolicyTest {
         assertThat(plan(29, 0, RULES)).isEqualTo(new Plan(0, 20, 0, 200, 10_000, true));
         assertThat(plan(9, 0, RULES)).isEqualTo(new Plan(0, 0, 0, 0, 0, false));
         assertThat(CompactionPolicy.plan(List.of(), 30, 7, RULES, NOW).isDue()).isFalse();
+    }
+
+    @Test
+    void aHoldDelaysOnlyTheSegmentsThatAreNeededAndNotCompactedYet() {
+        List<SegmentRetentionInfo> segments = SEGMENTS.stream()
+                .map(one -> new SegmentRetentionInfo(one.baseOffset(), one.nextOffset(), 100, 0, one.maxTimestampMs()))
+                .toList();
+        CleanupConfig held = CleanupConfig.DEFAULTS.with(new DeletionHold(15, 10_000));
+
+        assertThat(CompactionPolicy.heldFrom(segments, 0, held, NOW)).isEqualTo(10);
+        assertThat(CompactionPolicy.heldFrom(segments, 20, held, NOW)).isEqualTo(20);
+        assertThat(CompactionPolicy.heldFrom(segments, 0, held, 102_000)).isEqualTo(20);
+        assertThat(CompactionPolicy.heldFrom(segments, 0, held, 103_000)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.lograft.access.AccessRule;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorAclChangePlanner;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.MirrorNameFilter;
+import io.lograft.broker.mirror.MirrorReversalPlan;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
@@ -23,11 +25,13 @@ import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
 import io.lograft.proto.v1.MirrorOptions;
+import io.lograft.proto.v1.MirroredGroupOffset;
 import io.lograft.proto.v1.PlannedTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -47,6 +51,7 @@ final class CreateMirrorHandler {
     private final CreateMirrorRequest request;
     private final Function<MetadataCommand.AlterAccess, MetadataCommandReply> alterAccess;
     private final CreateMirrorResponse.Builder response = CreateMirrorResponse.newBuilder();
+    private MirrorReversalPlan wayBack = MirrorReversalPlan.NONE;
 
     /** {@code alterAccess} changes ACLs and users in the caller's name. */
     CreateMirrorHandler(
@@ -78,6 +83,11 @@ final class CreateMirrorHandler {
             listGroups(mirror, source, view, topics.plans().keySet());
             MirrorAclSync access = source.await(MirrorAclSync.read(context, mirror, source, scope()));
             describe(access);
+            if (request.getReverse()) {
+                MirrorReversal reversal = new MirrorReversal(context, mirror, topics);
+                wayBack = MirrorContext.await(reversal.plan(source.await(reversal.readSource(source, view))));
+                describeWayBack();
+            }
             Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, access);
             topics.plans()
                     .forEach((name, plan) -> response.addTopics(
@@ -188,13 +198,37 @@ final class CreateMirrorHandler {
         }
     }
 
+    private void describeWayBack() {
+        response.addAllNotes(wayBack.notes()).addAllRunningGroups(wayBack.runningGroups());
+        for (Offset replaced : wayBack.replaced()) {
+            MirroredGroupOffset.Builder offset = response.addReplacedOffsetsBuilder()
+                    .setGroup(replaced.group().name())
+                    .setQueue(replaced.group().isQueue())
+                    .setTopic(replaced.partition().topic())
+                    .setPartition(replaced.partition().partition())
+                    .setOffset(replaced.offset());
+            Optional.ofNullable(wayBack.restarts().get(replaced)).ifPresent(offset::setRestartOffset);
+        }
+    }
+
+    /** Returns why a topic must be deleted here even if it has no records of its own, or an empty string. */
+    private String whyRecopied(String name, MirrorTopicPlan.Reverse reverse) {
+        String consequence = ", so it must be deleted here and copied again";
+        if (reverse.mayMissTombstones()) {
+            return "it may have missed tombstones" + consequence;
+        }
+        return wayBack.purgedTopics().contains(name)
+                ? "it has deleted records that groups still need" + consequence
+                : "";
+    }
+
     /** The ACLs come first, so that no topic is here without the ACLs that deny reading it. */
     private Map<String, String> create(Mirror mirror, MirrorTopicSync topics, MirrorAclSync access) {
         List<MirrorChange> takeOvers = new ArrayList<>();
         topics.plans().forEach((name, plan) -> {
             if (request.getReverse()
                     && plan instanceof MirrorTopicPlan.Reverse reverse
-                    && !reverse.mayMissTombstones()) {
+                    && whyRecopied(name, reverse).isEmpty()) {
                 checkReadOnly(name);
                 TopicLink link = TopicLink.of(reverse.topic(), mirror.name(), reverse.origin());
                 takeOvers.add(new MirrorChange.LinkExisting(
@@ -203,6 +237,8 @@ final class CreateMirrorHandler {
                                 : link));
             }
         });
+        // Once the mirror exists, it recreates the deleted topics, and a repeated request would see nothing to give up.
+        MirrorContext.await(new MirrorReversal(context, mirror, topics).moveOffsets(wayBack));
         List<MirrorChange.CopyAccess> copies = access.changes();
         copies.forEach(copy -> MirrorFailures.check(alterAccess.apply(copy.change())));
         MirrorContext.await(context.metadata().change(new MirrorChange.Define(mirror)));
@@ -247,12 +283,9 @@ final class CreateMirrorHandler {
             case MirrorTopicPlan.Follow follow -> topic.setAction("mirrored");
             case MirrorTopicPlan.Reverse reverse
             when request.getReverse() ->
-                topic.setAction(reverse.mayMissTombstones() ? "recopy" : "reverse")
+                topic.setAction(whyRecopied(name, reverse).isEmpty() ? "reverse" : "recopy")
                         .addAllKeptOffsets(reverse.keptOffsets())
-                        .setNote(
-                                reverse.mayMissTombstones()
-                                        ? "it may have missed tombstones, so it must be deleted here and copied again"
-                                        : "");
+                        .setNote(whyRecopied(name, reverse));
             default -> topic.setAction("skip");
         };
     }

@@ -4,8 +4,12 @@ import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
+import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;
@@ -20,7 +24,13 @@ import io.lograft.proto.v1.DescribeQueueRequest;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.IsolationLevel;
+import io.lograft.proto.v1.ListGroupsRequest;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.OffsetAnswer;
+import io.lograft.proto.v1.OffsetQuery;
 import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.ReportCopiesRequest;
@@ -60,33 +70,76 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<Map<PartitionId, Long>> committed(String group) {
+    public CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId broker) {
+        return call(
+                        new LeaderLookupResult.Found(broker),
+                        GroupServiceGrpc.getListGroupsMethod(),
+                        ListGroupsRequest.getDefaultInstance(),
+                        GROUP_MS)
+                .thenApply(response -> response.getGroupsList().stream()
+                        .map(group -> new MirrorLocalOffsets.Group(
+                                group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
+                        .toList());
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, Long>> offsets(BrokerId leader, List<PartitionId> partitions, Edge edge) {
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
+        for (PartitionId partition : partitions) {
+            OffsetQuery.Builder query = OffsetQuery.newBuilder()
+                    .setTopicId(WireBytes.topicId(partition.topic()))
+                    .setPartition(partition.partition())
+                    .setCurrentLeaderEpoch(-1)
+                    .setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED);
+            request.addQueries(edge == Edge.LOG_START ? query.setEarliest(true) : query.setLatest(true));
+        }
+        return call(
+                        new LeaderLookupResult.Found(leader),
+                        MetadataServiceGrpc.getListOffsetsMethod(),
+                        request.build(),
+                        GROUP_MS)
+                .thenApply(response -> {
+                    Map<PartitionId, Long> offsets = new HashMap<>();
+                    for (OffsetAnswer answer : response.getAnswersList()) {
+                        if (answer.hasFailure()) {
+                            throw refusal(answer.getFailure());
+                        }
+                        offsets.put(
+                                new PartitionId(WireBytes.topicId(answer.getTopicId()), answer.getPartition()),
+                                answer.getOffset());
+                    }
+                    return offsets;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, LocalOffset>> committed(String group) {
         FetchOffsetsRequest request =
                 FetchOffsetsRequest.newBuilder().setGroupId(group).build();
         return callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), request)
                 .thenApply(response -> {
-                    Map<PartitionId, Long> offsets = new HashMap<>();
+                    Map<PartitionId, LocalOffset> offsets = new HashMap<>();
                     response.getOffsetsList()
                             .forEach(offset -> offsets.put(
                                     new PartitionId(
                                             TopicId.fromBytes(
                                                     offset.getTopicId().toByteArray()),
                                             offset.getPartition()),
-                                    offset.getOffset()));
+                                    new LocalOffset(offset.getOffset(), offset.getMirrored())));
                     return offsets;
                 });
     }
 
     @Override
-    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets) {
+    public CompletableFuture<Void> commit(
+            String group, Map<PartitionId, SourceClusterClient.Position> offsets, int leaderEpoch) {
         CommitOffsetsRequest.Builder commit =
                 CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
         offsets.forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
                 .setTopicId(WireBytes.topicId(partition.topic()))
                 .setPartition(partition.partition())
                 .setOffset(position.offset())
-                // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for it.
-                .setLeaderEpoch(-1)
+                .setLeaderEpoch(leaderEpoch)
                 .setMetadata(position.metadata())));
         return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
                 .thenAccept(response -> {
@@ -118,13 +171,21 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
+    public CompletableFuture<List<String>> queueTopics(String queue) {
+        DescribeQueueRequest describe =
+                DescribeQueueRequest.newBuilder().setQueue(queue).build();
+        return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
+                .thenApply(found -> List.copyOf(found.getTopicsList()));
+    }
+
+    @Override
+    public CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition) {
         return queues.command(queue, partition, new QueuePartitionAdminOperation.Describe())
                 .thenApply(report -> {
                     if (report.error() != ErrorCode.NONE) {
                         throw new RequestFailedException(report.error(), report.message());
                     }
-                    return report.status().startOffset();
+                    return report.status();
                 });
     }
 

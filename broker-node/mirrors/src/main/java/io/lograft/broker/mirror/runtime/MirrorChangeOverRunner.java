@@ -7,6 +7,7 @@ import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -91,6 +92,14 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
                 deliverResult(atSource(read.topics()).ends());
             case MirrorChangeOverEffect.CopyOffsets copy ->
                 deliverResult(copyAccess().thenComposeAsync(notes -> copyOffsets(copy.topics(), notes), loop));
+            case MirrorChangeOverEffect.ReadStarts read ->
+                deliverResult(new MirrorLocalOffsetReader(context, read.topics())
+                        .edges(Edge.LOG_START)
+                        .thenApply(MirrorChangeOverEvent.StartsRead::new));
+            case MirrorChangeOverEffect.ReadGroups read ->
+                deliverResult(new MirrorLocalOffsetReader(context, read.topics())
+                        .read()
+                        .thenApply(MirrorChangeOverEvent.GroupsRead::new));
             case MirrorChangeOverEffect.SkipSchemaIds(int jumpCount) ->
                 deliverResult(context.sources()
                         .schemas(mirror.source())
@@ -178,6 +187,7 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
                                     ? Optional.empty()
                                     : Optional.of("producers still write to " + Amount.some(copied.behind())
                                             + " at the source; stop them first"),
+                            copied.copiedGroups(),
                             notes);
                 });
     }

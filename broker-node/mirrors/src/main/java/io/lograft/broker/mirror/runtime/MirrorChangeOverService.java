@@ -5,6 +5,7 @@ import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorChangeOver;
 import io.lograft.broker.mirror.MirrorChangeOverCore;
 import io.lograft.broker.mirror.MirrorChangeOverUndo;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
@@ -15,11 +16,11 @@ import io.lograft.model.Amount;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.EndMirrorRequest;
 import io.lograft.proto.v1.EndMirrorResponse;
-import io.lograft.proto.v1.MirroredGroupAtRisk;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -50,17 +51,43 @@ final class MirrorChangeOverService {
 
     /** Throws {@link RequestFailedException} for a request that cannot work. The future fails with one too. */
     CompletableFuture<EndMirrorResponse> serve(EndMirrorRequest wireRequest) {
-        long timeoutMs =
-                wireRequest.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(wireRequest.getTimeoutMs(), TIMEOUT_MS_MAX);
-        MirrorChangeOver.Request request = new MirrorChangeOver.Request(
-                wireRequest.getName(),
-                wireRequest.getTopicsList(),
-                wireRequest.getFailover(),
-                context.clock().nowMs() + timeoutMs);
+        MirrorChangeOver.Request request = requestOf(wireRequest);
         MirrorChangeOver core = new MirrorChangeOver(
                 request, context.image(), attemptId(), context.metadata().self());
         return start(context.metadata().mirror(wireRequest.getName()), core, 0)
                 .thenApply(outcome -> response(request, outcome));
+    }
+
+    /** Tells which groups a request would name if it completed with the offsets that are here now. It changes nothing. */
+    CompletableFuture<EndMirrorResponse> plan(EndMirrorRequest wireRequest) {
+        MirrorChangeOver.Request request = requestOf(wireRequest);
+        SortedSet<String> topics = request.topicsIn(context.image(), link -> true);
+        request.topics().stream()
+                .filter(name -> !topics.contains(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw request.unknownTopic(name);
+                });
+        return new MirrorLocalOffsetReader(context, topics).read().thenApply(here -> {
+            EndMirrorResponse.Builder response = EndMirrorResponse.newBuilder();
+            nameGroups(
+                    request,
+                    request.topicsIn(
+                            context.image(), link -> request.isFailover() && link.state() != TopicLink.State.PROMOTED),
+                    here,
+                    response);
+            return response.build();
+        });
+    }
+
+    private MirrorChangeOver.Request requestOf(EndMirrorRequest wireRequest) {
+        long timeoutMs =
+                wireRequest.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(wireRequest.getTimeoutMs(), TIMEOUT_MS_MAX);
+        return new MirrorChangeOver.Request(
+                wireRequest.getName(),
+                wireRequest.getTopicsList(),
+                wireRequest.getFailover(),
+                context.clock().nowMs() + timeoutMs);
     }
 
     /** Starts the undo of abandoned attempts. Call it for each new image. */
@@ -108,16 +135,15 @@ final class MirrorChangeOverService {
                 response.addPartitions(copy.toBuilder().setState(request.goal().word()));
             }
         }
-        if (request.isFailover()) {
-            if (!outcome.success().topics().isEmpty()) {
-                response.addAllNotes(
-                        notesOnOffsets(outcome.status().orElseThrow().syncStatus()));
-            }
-            response.addAllGroupsAtRisk(groupsAtRisk(request));
-            if (response.getGroupsAtRiskCount() == FailoverGroupsAtRisk.GROUPS_MAX) {
-                response.addNotes("only the first " + FailoverGroupsAtRisk.GROUPS_MAX + " groups at risk are named");
-            }
+        if (request.isFailover() && !outcome.success().topics().isEmpty()) {
+            response.addAllNotes(notesOnOffsets(outcome.status().orElseThrow().syncStatus()));
         }
+        nameGroups(
+                request,
+                request.topicsIn(
+                        context.image(), link -> request.isFailover() && link.state() == TopicLink.State.FAILED_OVER),
+                outcome.success().groups(),
+                response);
         return response.build();
     }
 
@@ -135,28 +161,35 @@ final class MirrorChangeOverService {
         return notes;
     }
 
-    /** They are stored, so a command that is repeated after a lost answer names them again. */
-    private List<MirroredGroupAtRisk> groupsAtRisk(MirrorChangeOver.Request request) {
+    /** All of it follows from stored state, so a command that is repeated after a lost answer names the groups again. */
+    private void nameGroups(
+            MirrorChangeOver.Request request,
+            Set<String> failedOver,
+            MirrorLocalOffsets here,
+            EndMirrorResponse.Builder response) {
         ClusterImage image = context.image();
-        List<MirroredGroupAtRisk> groups = new ArrayList<>();
-        image.mirrors().progress(request.mirror()).groupsAtRisk().forEach((group, all) -> {
-            List<String> topics = all.stream()
-                    .filter(entry -> image.topic(FailoverGroupsAtRisk.topicOf(entry))
-                            .filter(topic -> request.topics().isEmpty()
-                                    || request.topics().contains(topic.name()))
-                            .flatMap(topic -> image.mirrors().link(topic.id()))
-                            .map(TopicLink::state)
-                            .equals(Optional.of(TopicLink.State.FAILED_OVER)))
-                    .toList();
-            if (!topics.isEmpty()) {
-                groups.add(MirroredGroupAtRisk.newBuilder()
+        FailoverGroupsAtRisk atRisk = new FailoverGroupsAtRisk();
+        image.mirrors()
+                .progress(request.mirror())
+                .groupsAtRisk()
+                .forEach((group, entries) -> entries.stream()
+                        .filter(entry -> failedOver.contains(FailoverGroupsAtRisk.topicOf(entry)))
+                        .forEach(entry -> atRisk.add(group, List.of(entry))));
+        here.losses(image, request.mirror(), failedOver).forEach((group, loss) -> {
+            response.addSkippedRecordsBuilder()
+                    .setGroup(group)
+                    .setRecordCount(loss.recordCount())
+                    .addAllTopics(loss.topics());
+            atRisk.addMissing(group, loss.belowStart(), image);
+        });
+        atRisk.byGroup()
+                .forEach((group, topics) -> response.addGroupsAtRiskBuilder()
                         .setGroup(group)
                         .addAllTopics(topics)
-                        .setCommand(rewind(group, topics))
-                        .build());
-            }
-        });
-        return groups;
+                        .setCommand(rewind(group, topics)));
+        if (response.getGroupsAtRiskCount() == FailoverGroupsAtRisk.GROUPS_MAX) {
+            response.addNotes("only the first " + FailoverGroupsAtRisk.GROUPS_MAX + " groups at risk are named");
+        }
     }
 
     private static String rewind(String group, List<String> topics) {

@@ -2,7 +2,9 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
@@ -38,10 +40,21 @@ public record MirrorContext(
             Map<String, String> newTopicSettings,
             Duration topicsInterval,
             Duration offsetsInterval,
+            Duration deletionDelay,
             long fetchBytesMax) {}
 
     ClusterImage image() {
         return metadata.image();
+    }
+
+    /** Returns for how long a hold may delay a deletion, or 0 if there are no holds. */
+    long deletionDelayMs() {
+        return image().supports(Feature.MIRROR_HOLDS) ? settings.deletionDelay().toMillis() : 0;
+    }
+
+    /** Returns the leader epoch for commits. The source's means nothing here, and Kafka's consumers would wait for it. */
+    int commitEpoch() {
+        return image().supports(Feature.MIRROR_HOLDS) ? CommittedOffset.MIRRORED : -1;
     }
 
     /** A loop that is not started yet, with a connection of its own to the mirror's source. */

@@ -5,6 +5,7 @@ import io.lograft.broker.log.compact.CompactionThrottle;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorFetchSizer;
+import io.lograft.broker.mirror.MirrorHoldPlanner;
 import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.MirrorPartitionEvent;
 import io.lograft.broker.mirror.SourceClusterClient;
@@ -111,6 +112,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
             storeTimes();
         }
         copies.values().forEach(MirrorPartitionRuntime::repeatReportsIfDue);
+        copies.values().forEach(MirrorPartitionRuntime::followHold);
         publish();
         return heldUntilMs > nowMs() ? Math.min(TURN_MS, heldUntilMs - nowMs()) : TURN_MS;
     }
@@ -148,6 +150,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                         () -> new MirrorPartitionRuntime(
                                 context, key, loop, context.sources().schemas(mirror.source())));
                 copies.put(key, copy);
+                copy.releaseBelow(MirrorHoldPlanner.releasedStart(image, key.id()));
                 boolean hasFailed =
                         link.findings().failures().containsKey(key.id().partition());
                 if (running.isPresent() && link.state() == TopicLink.State.MIRRORING && !hasFailed) {

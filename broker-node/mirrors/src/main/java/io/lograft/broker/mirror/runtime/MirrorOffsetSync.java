@@ -4,19 +4,23 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorHoldPlanner;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorOffsetBarrier;
 import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy;
+import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
@@ -27,17 +31,21 @@ import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Copies committed group offsets and queue start offsets from a mirror's source cluster. {@link MirrorOffsetBarrier}
@@ -54,6 +62,7 @@ final class MirrorOffsetSync {
      * @param readAtMs when the copied offsets were read; empty if all snapshots are still waiting
      * @param groupCount the groups that have offsets for mirrored partitions
      * @param activeAtSource those of them that have members at the source
+     * @param copiedGroups those of them that have the source's offsets here. It is exact only in the first sync
      * @param behind the partitions that the newest snapshot waits for
      * @param notes sentences about offsets and queues that are not copied
      */
@@ -61,6 +70,7 @@ final class MirrorOffsetSync {
             OptionalLong readAtMs,
             int groupCount,
             List<String> activeAtSource,
+            Set<String> copiedGroups,
             List<TopicPartition> behind,
             List<String> notes) {}
 
@@ -71,6 +81,7 @@ final class MirrorOffsetSync {
     private final MirrorQueueSync queueSync;
     private final MirrorOffsetCommitPolicy policy = new MirrorOffsetCommitPolicy();
     private final MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
+    private final MirrorHoldPlanner holds = new MirrorHoldPlanner();
     private List<String> notesOnSource = List.of();
 
     MirrorOffsetSync(MirrorContext context, Mirror mirror, MirrorLoop loop, MirrorOffsetSyncPhase copy) {
@@ -128,32 +139,56 @@ final class MirrorOffsetSync {
         return names.isEmpty() ? Optional.empty() : Optional.of(Amount.some(names));
     }
 
-    /** Reads the groups, and then the ends of the selected topics that are wanted, also of those that are not here yet. */
+    /**
+     * Reads the starts of the selected topics that are wanted, then the groups, and then the ends. That includes topics
+     * that are not here yet.
+     */
     CompletableFuture<Void> read(Predicate<String> isWanted) {
         SourceClusterClient source = loop.source();
-        MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
         long startMs = context.clock().nowMs();
-        return source.view(List.of())
-                .thenCompose(brokers -> groups(mirror, source, brokers.checkedFor(mirror)))
-                // The view comes after the groups, so that it has every partition that they have written to.
-                .thenCompose(groups -> source.view().thenCompose(view -> {
-                    SortedMap<String, TopicId> ids = new TreeMap<>();
-                    view.checkedFor(mirror).topics().values().stream()
-                            .filter(topic -> filter.selectsTopic(topic) && isWanted.test(topic.name()))
-                            .forEach(topic -> ids.put(topic.name(), topic.id()));
-                    return new MirrorSourceTopicAdmin(mirror, source, ids.keySet())
-                            .offsets(view, SourceClusterClient.Edge.HIGH_WATERMARK)
-                            .thenAccept(ends -> {
-                                notesOnSource = notesOn(context, groups);
-                                barrier.add(new Snapshot(startMs, groups, ends, ids));
-                            });
-                }));
+        return edges(source, isWanted, Edge.LOG_START)
+                .thenCompose(starts -> groups(mirror, source, starts.view())
+                        // The second view comes after the groups, so that it has every partition that they have written
+                        // to.
+                        .thenCompose(groups -> edges(source, isWanted, Edge.HIGH_WATERMARK)
+                                .thenAccept(ends -> {
+                                    starts.topicIds().forEach((name, id) -> {
+                                        if (!id.equals(ends.topicIds().getOrDefault(name, id))) {
+                                            throw MirrorFailures.ofSource(
+                                                    "topic " + name + " was just recreated at the source");
+                                        }
+                                    });
+                                    notesOnSource = notesOn(context, groups);
+                                    barrier.add(new Snapshot(
+                                            startMs, groups, starts.offsets(), ends.offsets(), ends.topicIds()));
+                                })));
     }
 
-    /** Commits the offsets of the newest snapshot that these copies have reached. */
+    private record Edges(
+            SourceClusterMetadata view, Map<String, TopicId> topicIds, SortedMap<TopicPartition, Long> offsets) {}
+
+    private CompletableFuture<Edges> edges(SourceClusterClient source, Predicate<String> isWanted, Edge edge) {
+        MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
+        return source.view().thenCompose(view -> {
+            SortedMap<String, TopicId> ids = new TreeMap<>();
+            view.checkedFor(mirror).topics().values().stream()
+                    .filter(topic -> filter.selectsTopic(topic) && isWanted.test(topic.name()))
+                    .forEach(topic -> ids.put(topic.name(), topic.id()));
+            return new MirrorSourceTopicAdmin(mirror, source, ids.keySet())
+                    .offsets(view, edge)
+                    .thenApply(offsets -> new Edges(view, ids, offsets));
+        });
+    }
+
+    /** Commits the offsets of the newest snapshot that these copies have reached, and then moves the holds to them. */
     CompletableFuture<Outcome> commitReached(List<MirrorPartitionReport> reports) {
         ClusterImage image = context.image();
-        MirrorOffsetBarrier.Copies copies = MirrorOffsetBarrier.copies(image, reports);
+        MirrorOffsetBarrier.Copies reported = MirrorOffsetBarrier.copies(image, reports);
+        // The last snapshot is read after the copies have stopped, so it is newer than all their gaps.
+        MirrorOffsetBarrier.Copies copies = copy == MirrorOffsetSyncPhase.LAST ? reported::endsFor : reported;
+        policy.useTopics(image.mirrors().linksOf(mirror.name()).stream()
+                .collect(Collectors.toMap(
+                        link -> image.topic(link.topic()).orElseThrow().name(), TopicLink::topic)));
         Optional<Snapshot> reached = barrier.reached(copies);
         List<TopicPartition> behind =
                 barrier.waiting().map(snapshot -> snapshot.behind(copies)).orElse(List.of());
@@ -163,13 +198,21 @@ final class MirrorOffsetSync {
                 : new TreeMap<>();
         SortedMap<String, Supplier<CompletableFuture<Void>>> commits = new TreeMap<>();
         List<String> activeAtSource = new ArrayList<>();
+        Set<String> keptOwn = new HashSet<>();
         reached.ifPresent(snapshot -> {
             Map<TopicPartition, Long> ends = copies.endsFor(snapshot);
             snapshot.groups().forEach((name, group) -> {
                 boolean isCopied =
                         !Collections.disjoint(ends.keySet(), group.offsets().keySet());
                 if (isCopied && group.kind() == GroupState.Kind.CONSUMERS) {
-                    commits.put(name, () -> commit(image, name, policy.due(name, group.offsets(), ends, nowMs())));
+                    commits.put(
+                            name,
+                            () -> commit(
+                                    image,
+                                    name,
+                                    policy.due(name, group.offsets(), ends, nowMs()),
+                                    snapshot.atMs(),
+                                    keptOwn));
                 }
                 if (isCopied && group.hasMembers()) {
                     activeAtSource.add(name);
@@ -181,46 +224,67 @@ final class MirrorOffsetSync {
             commits.put(name, () -> queueSync.copy(name, queue));
             notes.addAll(queue.notes());
         });
-        return forEach(commits, (name, commit) -> commit.get()).thenApply(refusals -> {
+        return forEach(commits, (name, commit) -> commit.get()).thenCompose(refusals -> {
             notes.addAll(notesOnRefusals(refusals));
-            return new Outcome(
+            Set<String> copied = new TreeSet<>(commits.keySet());
+            copied.removeIf(name -> refusals.containsKey(name) || keptOwn.contains(name));
+            Outcome outcome = new Outcome(
                     reached.stream().mapToLong(Snapshot::atMs).findFirst(),
                     commits.size(),
                     activeAtSource,
+                    copied,
                     behind,
                     notes);
+            return moveHolds(image, reached, copies).thenApplyAsync(moved -> outcome, loop);
         });
     }
 
-    private CompletableFuture<Void> commit(ClusterImage image, String group, Map<TopicPartition, Position> due) {
+    private CompletableFuture<Void> moveHolds(
+            ClusterImage image, Optional<Snapshot> copied, MirrorOffsetBarrier.Copies copies) {
+        long delayMs = context.deletionDelayMs();
+        if (delayMs == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return context.metadata()
+                .changeAll(copied.map(snapshot -> holds.afterCopy(image, snapshot, barrier.waiting(), delayMs, nowMs()))
+                        .or(() -> barrier.overtaken(copies)
+                                .map(snapshot -> MirrorHoldPlanner.afterOvertaking(image, snapshot)))
+                        .orElse(List.of()));
+    }
+
+    /** Adds the group to {@code keptOwn} if one of its offsets here is not replaced. */
+    private CompletableFuture<Void> commit(
+            ClusterImage image, String group, Map<TopicPartition, Position> due, long readAtMs, Set<String> keptOwn) {
         if (due.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return committed(image, group)
                 .thenCompose(here -> {
+                    // No other broker copies offsets after the last snapshot.
+                    long newerThanMs = copy == MirrorOffsetSyncPhase.LAST ? Long.MAX_VALUE : readAtMs;
+                    Map<TopicPartition, Position> commits = policy.commits(group, due, here, newerThanMs, nowMs());
+                    if (commits.size() < due.size()) {
+                        keptOwn.add(group);
+                    }
                     Map<PartitionId, Position> offsets = new LinkedHashMap<>();
-                    policy.commits(group, due, here)
-                            .forEach((partition, position) -> offsets.put(
-                                    new PartitionId(
-                                            image.topic(partition.topic())
-                                                    .orElseThrow()
-                                                    .id(),
-                                            partition.partition()),
-                                    position));
+                    commits.forEach((partition, position) -> offsets.put(
+                            new PartitionId(
+                                    image.topic(partition.topic()).orElseThrow().id(), partition.partition()),
+                            position));
                     copy.requireAllowed(offsets.keySet(), context.image());
                     return offsets.isEmpty()
                             ? CompletableFuture.<Void>completedFuture(null)
-                            : context.peers().commit(group, offsets);
+                            : context.peers().commit(group, offsets, context.commitEpoch());
                 })
                 .thenRunAsync(() -> policy.done(group, due, nowMs()), loop);
     }
 
-    private CompletableFuture<Map<TopicPartition, Long>> committed(ClusterImage image, String group) {
+    private CompletableFuture<Map<TopicPartition, LocalOffset>> committed(ClusterImage image, String group) {
         return context.peers()
                 .committed(group)
                 .thenApplyAsync(
                         byId -> {
-                            Map<TopicPartition, Long> offsets = new HashMap<>();
+                            Map<TopicPartition, LocalOffset> offsets = new HashMap<>();
                             byId.forEach((partition, offset) -> image.topic(partition.topic())
                                     .ifPresent(topic -> offsets.put(
                                             new TopicPartition(topic.name(), partition.partition()), offset)));

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,13 +47,18 @@ final class MirrorPartitionRuntime {
     private final Executor fetcher;
     private final Optional<MirrorSchemaCopier> schemas;
     private final MirrorPartitionCore core;
-    private final List<MirrorChange> unreported = new ArrayList<>();
+    private final List<MirrorChange.Fail> unreported = new ArrayList<>();
     private long reportAtMs;
     private long appendingBytes;
     private long servedAtMs = Long.MIN_VALUE;
     private boolean isRetired;
 
-    /** Completes once the last batches have their schemas and are handed to the log. Later ones wait for it. */
+    /** The log start that the partition's hold asks for, and the last one that was passed to the log. */
+    private long releasedStartOffset;
+
+    private long followedStartOffset;
+
+    /** Completes once the last batches have their gap and schemas stored, and are handed to the log. Later ones wait for it. */
     private CompletableFuture<Void> lastAppend = CompletableFuture.completedFuture(null);
 
     /** The source's leader that the copy was last checked against. */
@@ -126,9 +132,26 @@ final class MirrorPartitionRuntime {
                             log.isCompacted(),
                             mirror.keepsRecords(),
                             tombstoneMs(),
-                            storedAgeMs().orElse(0L))));
+                            storedAgeMs().orElse(0L),
+                            context.deletionDelayMs())));
         } catch (RequestFailedException unreadable) {
             on(new MirrorPartitionEvent.Interrupted(unreadable.getMessage()));
+        }
+    }
+
+    /** Takes note that no copied offset needs the records below, which the source has deleted. */
+    void releaseBelow(long offset) {
+        releasedStartOffset = offset;
+    }
+
+    /** Deletes the released records. A stopped copy does so too, because a promotion waits for it. */
+    void followHold() {
+        if (releasedStartOffset > followedStartOffset) {
+            log().filter(log -> log.view().highWatermark() >= releasedStartOffset)
+                    .ifPresent(log -> {
+                        followedStartOffset = releasedStartOffset;
+                        log.advanceStart(releasedStartOffset);
+                    });
         }
     }
 
@@ -161,15 +184,26 @@ final class MirrorPartitionRuntime {
                 case MirrorPartitionEffect.Append(List<RecordBatch> batches) -> append(batches);
                 case MirrorPartitionEffect.AdvanceLogStart(long offset) ->
                     log().ifPresent(log -> log.advanceStart(offset));
-                case MirrorPartitionEffect.ReportGap(TopicLink.Gap gap) -> {
-                    LOG.warn("{}: {}", key.name(), gap);
-                    report(new MirrorChange.Skip(key.id(), gap));
-                }
+                case MirrorPartitionEffect.ReportGap(TopicLink.Gap gap) -> storeGap(gap);
                 case MirrorPartitionEffect.ReportFailure(String reason) -> {
                     LOG.error("{} is not mirrored any further: {}", key.name(), reason);
                     report(new MirrorChange.Fail(key.id(), reason));
                 }
             }
+        }
+    }
+
+    /** The next append waits, because a filled gap cannot be recognized later, and a failover has to count it. */
+    private void storeGap(TopicLink.Gap gap) {
+        boolean hasOffsets = context.image()
+                .mirrors()
+                .link(key.id().topic())
+                .filter(link -> link.hold(key.id().partition()).sourceStartOffset() >= 0)
+                .isPresent();
+        if (gap.fromOffset() > 0 || hasOffsets) {
+            lastAppend = lastAppend
+                    .thenCompose(turn -> context.metadata().change(new MirrorChange.Skip(key.id(), gap)))
+                    .thenRunAsync(() -> LOG.warn("{}: {}", key.name(), gap), fetcher);
         }
     }
 
@@ -180,12 +214,14 @@ final class MirrorPartitionRuntime {
             appendingBytes -= bytes;
             on(event);
         });
-        if (schemas.isEmpty()) {
+        if (schemas.isEmpty() && lastAppend.state() == Future.State.SUCCESS) {
             append(batches, done);
             return;
         }
         lastAppend = lastAppend
-                .thenCompose(turn -> schemas.get().copyFor(key.name().topic(), batches))
+                .thenCompose(
+                        turn -> schemas.map(copier -> copier.copyFor(key.name().topic(), batches))
+                                .orElseGet(() -> CompletableFuture.completedFuture(null)))
                 .handleAsync(
                         (copied, failure) -> {
                             if (failure == null) {
@@ -215,7 +251,7 @@ final class MirrorPartitionRuntime {
     }
 
     /** Repeats the report until the controller has it. From then on the metadata decide whether a failed copy runs. */
-    private void report(MirrorChange finding) {
+    private void report(MirrorChange.Fail finding) {
         var unused = context.metadata()
                 .submit(new MetadataCommand.AlterMirror(finding))
                 .thenAcceptAsync(
@@ -223,8 +259,7 @@ final class MirrorPartitionRuntime {
                             if (reply.error().isRetriable() && !isRetired && isMirrored()) {
                                 unreported.add(finding);
                                 reportAtMs = context.clock().nowMs() + REPORT_RETRY_MS;
-                            } else if (core.phase() == MirrorPartitionCore.Phase.FAILED
-                                    && finding instanceof MirrorChange.Fail) {
+                            } else if (core.phase() == MirrorPartitionCore.Phase.FAILED) {
                                 on(new MirrorPartitionEvent.Wanted(false));
                             }
                         },
@@ -233,7 +268,7 @@ final class MirrorPartitionRuntime {
 
     void repeatReportsIfDue() {
         if (!unreported.isEmpty() && context.clock().nowMs() >= reportAtMs) {
-            List<MirrorChange> findings = List.copyOf(unreported);
+            List<MirrorChange.Fail> findings = List.copyOf(unreported);
             unreported.clear();
             findings.forEach(this::report);
         }
@@ -260,6 +295,7 @@ final class MirrorPartitionRuntime {
         };
         return MirrorPartitionStatusProtos.status(key.name(), state)
                 .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
+                .setCompleteFromOffset(core.completeFromOffset())
                 .setSourceEndOffset(core.lag().sourceEndOffset())
                 .setLagMs(core.lag()
                         .millis(context.clock().nowMs(), context.clock().wallMs()))

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -51,6 +52,7 @@ public final class MirrorRuntime implements AutoCloseable {
     private final Map<Mirror, MirrorFetcher> fetchers = new ConcurrentHashMap<>();
 
     private final Map<Mirror, MirrorMetadataSyncer> syncers = new ConcurrentHashMap<>();
+    private final Map<Mirror, MirrorHoldReleaser> releasers = new ConcurrentHashMap<>();
     private boolean isClosed;
 
     private MirrorRuntime(MirrorContext context, Function<MirrorRuntime, Consumer<MirrorLoop>> starter) {
@@ -80,7 +82,7 @@ public final class MirrorRuntime implements AutoCloseable {
 
     /** Starts and stops mirror threads to match the metadata. Call it for each new image. */
     public synchronized void follow(ClusterImage image) {
-        if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty())) {
+        if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty() && releasers.isEmpty())) {
             return;
         }
         boolean runsSync = image.isTaskOwner(context.metadata().self());
@@ -102,6 +104,18 @@ public final class MirrorRuntime implements AutoCloseable {
             if (synced.contains(mirror) && !syncers.containsKey(mirror)) {
                 syncers.put(mirror, new MirrorMetadataSyncer(context, mirror));
                 starter.accept(syncers.get(mirror).loop());
+            }
+        }
+        Set<Mirror> releasing = image.mirrors().all().stream()
+                .filter(mirror -> runsSync
+                        && image.mirrors().linksOf(mirror.name()).stream().anyMatch(TopicLink::awaitsGroups))
+                .map(Mirror::identity)
+                .collect(Collectors.toSet());
+        retain(releasers, releasing, MirrorHoldReleaser::loop);
+        for (Mirror mirror : releasing) {
+            if (!releasers.containsKey(mirror)) {
+                releasers.put(mirror, new MirrorHoldReleaser(context, mirror));
+                starter.accept(releasers.get(mirror).loop());
             }
         }
         changeOvers.undoAbandoned();
@@ -222,6 +236,11 @@ public final class MirrorRuntime implements AutoCloseable {
         return MirrorContext.await(changeOver(request));
     }
 
+    /** Tells which groups a promotion or failover would name, and changes nothing. */
+    public EndMirrorResponse planEnd(EndMirrorRequest request) {
+        return MirrorContext.await(changeOvers.plan(request));
+    }
+
     /** Starts a mirror's promotion or failover. Unlike {@link #end}, it does not block. */
     public CompletableFuture<EndMirrorResponse> changeOver(EndMirrorRequest request) {
         return changeOvers.serve(request);
@@ -278,5 +297,6 @@ public final class MirrorRuntime implements AutoCloseable {
         changeOvers.close();
         retain(fetchers, Set.of(), MirrorFetcher::loop);
         retain(syncers, Set.of(), MirrorMetadataSyncer::loop);
+        retain(releasers, Set.of(), MirrorHoldReleaser::loop);
     }
 }

@@ -109,7 +109,8 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                         copy.getEndOffset(),
                         copy.getSourceEndOffset(),
                         copy.getLagMs(),
-                        copy.getNote()))
+                        copy.getNote(),
+                        copy.getCompleteFromOffset()))
                 .toList();
     }
 }

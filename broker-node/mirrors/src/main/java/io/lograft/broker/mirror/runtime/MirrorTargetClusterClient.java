@@ -1,7 +1,11 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
+import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.Edge;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportCopiesResponse;
@@ -23,16 +27,29 @@ public interface MirrorTargetClusterClient {
     /** Has a partition's leader compare its records with those of the source. */
     CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request);
 
-    CompletableFuture<Map<PartitionId, Long>> committed(String group);
+    /** Lists the groups and queues that a broker coordinates. */
+    CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId broker);
+
+    /** Returns the log starts or the high watermarks of partitions that a broker leads. */
+    CompletableFuture<Map<PartitionId, Long>> offsets(BrokerId leader, List<PartitionId> partitions, Edge edge);
+
+    CompletableFuture<Map<PartitionId, LocalOffset>> committed(String group);
 
     /** Fails with GROUP_NOT_EMPTY if the group has members. */
-    CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets);
+    CompletableFuture<Void> commit(
+            String group, Map<PartitionId, SourceClusterClient.Position> offsets, int leaderEpoch);
+
+    CompletableFuture<List<String>> queueTopics(String queue);
+
+    CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition);
 
     /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
     CompletableFuture<List<String>> prepareQueue(String queue);
 
     /** Returns the offset below which every record is finished, or -1 if the queue has not started on the partition. */
-    CompletableFuture<Long> queueStart(String queue, PartitionId partition);
+    default CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
+        return queueStatus(queue, partition).thenApply(QueuePartitionStatus::startOffset);
+    }
 
     /** Fails with GROUP_NOT_EMPTY if the queue has workers. */
     CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts);

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -35,6 +36,7 @@ final class MirrorTopicSync {
     private final SourceClusterMetadata view;
     private final SortedMap<String, MirrorTopicPlan> plans = new TreeMap<>();
     private final Map<String, List<OffsetGaps>> gaps = new HashMap<>();
+    private final Set<String> deletedOrigins = new TreeSet<>();
 
     /** Reads the topics' settings from the source, and changes nothing yet. */
     static CompletableFuture<MirrorTopicSync> read(
@@ -64,6 +66,9 @@ final class MirrorTopicSync {
             SourceClusterMetadata.Topic topic = view.topics().get(name);
             Optional<TopicLink> link = MirrorStateAsTopicSettings.parse(
                     topic.id(), settings.get(name).values());
+            if (link.filter(found -> isDeletedOrigin(image, name, found)).isPresent()) {
+                deletedOrigins.add(name);
+            }
             gaps.put(
                     name,
                     MirrorStateAsTopicSettings.parseGaps(settings.get(name).values()));
@@ -78,8 +83,23 @@ final class MirrorTopicSync {
         }
     }
 
+    /** A client may have created the name again. A topic that has a link was recreated by an earlier way back. */
+    private static boolean isDeletedOrigin(ClusterImage image, String name, TopicLink atSource) {
+        return !atSource.isReadOnly()
+                && atSource.origin().clusterIds().contains(image.clusterId())
+                && image.topic(atSource.origin().topicId()).isEmpty()
+                && image.topic(name)
+                        .flatMap(topic -> image.mirrors().link(topic.id()))
+                        .isEmpty();
+    }
+
     SortedMap<String, MirrorTopicPlan> plans() {
         return plans;
+    }
+
+    /** The topics that the source has taken over from this cluster, and that no longer exist here. */
+    Set<String> deletedOrigins() {
+        return deletedOrigins;
     }
 
     /** The selected topics that the mirror neither copies nor would create. */

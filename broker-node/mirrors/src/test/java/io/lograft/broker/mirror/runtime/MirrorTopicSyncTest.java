@@ -58,6 +58,7 @@ final class MirrorTopicSyncTest {
                     Map.of("remote.storage.enable", "true"),
                     Duration.ZERO,
                     Duration.ZERO,
+                    Duration.ZERO,
                     0),
             Clock.SYSTEM,
             new Random(1)::nextLong);

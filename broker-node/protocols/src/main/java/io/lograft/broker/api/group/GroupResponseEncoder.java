@@ -93,7 +93,8 @@ public final class GroupResponseEncoder {
                 .setTopicId(WireBytes.topicId(partition.topic()))
                 .setPartition(partition.partition())
                 .setOffset(offset.offset())
-                .setLeaderEpoch(offset.leaderEpoch())
+                .setLeaderEpoch(offset.shownLeaderEpoch())
+                .setMirrored(offset.leaderEpoch() == CommittedOffset.MIRRORED)
                 .setMetadata(offset.metadata())
                 .setCommittedAtMs(offset.committedAtMs())
                 .build();

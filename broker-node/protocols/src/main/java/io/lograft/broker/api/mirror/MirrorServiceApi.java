@@ -65,11 +65,14 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     @Override
     public void describeMirrors(DescribeMirrorsRequest request, StreamObserver<DescribeMirrorsResponse> client) {
-        serve(
-                client,
-                () -> DescribeMirrorsResponse.newBuilder()
-                        .addAllMirrors(mirrors.describe(request.getName()))
-                        .build());
+        serve(client, () -> {
+            DescribeMirrorsResponse.Builder response =
+                    DescribeMirrorsResponse.newBuilder().addAllMirrors(mirrors.describe(request.getName()));
+            if (request.hasPlannedEnd()) {
+                response.setPlannedEnd(mirrors.planEnd(request.getPlannedEnd()));
+            }
+            return response.build();
+        });
     }
 
     @Override

@@ -245,7 +245,8 @@ public final class GroupOffsetHandlers {
             found.offsets()
                     .forEach((partition, offset) -> shown.put(
                             partition,
-                            new ShownOffset(offset.offset(), offset.leaderEpoch(), offset.metadata(), Errors.NONE)));
+                            new ShownOffset(
+                                    offset.offset(), offset.shownLeaderEpoch(), offset.metadata(), Errors.NONE)));
             // A transaction may still replace these, so the client asks again.
             found.unstable()
                     .forEach(partition -> shown.put(partition, ShownOffset.none(Errors.UNSTABLE_OFFSET_COMMIT)));

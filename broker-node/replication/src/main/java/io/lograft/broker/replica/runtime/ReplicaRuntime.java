@@ -289,7 +289,7 @@ public final class ReplicaRuntime {
 
     /** Sets the hold that retention checks before it deletes. Any thread. */
     public void holdRetention(RetentionHold hold) {
-        retention.hold = hold;
+        retention.hold.precede(hold);
     }
 
     /** Returns the current retention hold. Any thread. */

@@ -23,13 +23,15 @@ final class RetentionEnforcer {
     private long nextSearchMs;
     private int leaderEpoch = -1;
 
-    /** Set by any thread. */
-    volatile RetentionHold hold = RetentionHold.NONE;
+    /** Used by any thread. */
+    final MirrorRetentionHold hold;
 
     RetentionEnforcer(ReplicaContext partition, CleanupConfig config, RetentionSchedule schedule) {
         this.partition = partition;
         this.schedule = schedule;
         this.config = config;
+        this.hold = new MirrorRetentionHold(partition.loop().clock()::nowMs);
+        hold.configure(config.hold());
         this.overdue = new OverdueRecordFinder(
                 partition, () -> nextCheckMs = partition.loop().clock().nowMs());
         this.nextCheckMs = partition.loop().clock().nowMs() + schedule.intervalMs();
@@ -44,6 +46,7 @@ final class RetentionEnforcer {
         }
         if (!newer.equals(config) || !uploaded.equals(remote)) {
             config = newer;
+            hold.configure(newer.hold());
             remote = uploaded;
             nextCheckMs = partition.loop().clock().nowMs();
         }

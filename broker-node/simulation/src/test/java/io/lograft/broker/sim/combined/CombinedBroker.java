@@ -348,6 +348,11 @@ final class CombinedBroker {
         return offsets.find(new OffsetLookupQuery(partition, leaderEpoch, new OffsetLookupQuery.Position.Latest()));
     }
 
+    /** The partition's start, as a client would be told it. */
+    CompletableFuture<OffsetLookupResult> start(PartitionId partition) {
+        return offsets.find(new OffsetLookupQuery(partition, -1, new OffsetLookupQuery.Position.Earliest()));
+    }
+
     /** One call of a redrive. */
     CompletableFuture<RedriveOutcome> redrive(String queue, TopicImage letters, Optional<RedriveCursor> resume) {
         RedriveStepExecutor steps = run.mistake().forRedrives(queues.redriveSteps(queue, barrier, redriveGroup()));

@@ -33,6 +33,14 @@ enum CombinedMistake {
     FREEZE_NOT_STORED(Invariant.FREEZE_IS_STORED),
     /** A mirror takes a partition for copied although an open transaction holds records back. */
     OFFSETS_IGNORE_OPEN_TRANSACTIONS(Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER),
+    /** A mirror follows its source's deletions at once. */
+    DELETIONS_FOLLOWED_AT_ONCE(Invariant.OFFSETS_KEEP_THEIR_RECORDS),
+    /** A standby's retention does not wait for the copied offsets. */
+    RETENTION_IGNORES_COPIED_OFFSETS(Invariant.OFFSETS_KEEP_THEIR_RECORDS),
+    /** A standby's compaction does not wait for the copied offsets. */
+    COMPACTION_IGNORES_COPIED_OFFSETS(Invariant.OFFSETS_KEEP_THEIR_RECORDS),
+    /** A failover does not know what the source deleted before it was copied. */
+    GAPS_NOT_COUNTED(Invariant.SKIPPED_RECORDS_ARE_NAMED),
     /** A refilled log leads without the outcomes that its objects show, so its open transactions are aborted. */
     UPLOADED_OUTCOMES_IGNORED(Invariant.C1),
     /** A cluster's restore takes a partition without a manifest for empty. */
@@ -55,6 +63,17 @@ enum CombinedMistake {
 
     Invariant breaks() {
         return breaks;
+    }
+
+    /** The mirrored input for a mistake that shows only in a failover, which each of its runs then has. */
+    Optional<MirroredInput> neededInput() {
+        return switch (this) {
+            case DELETIONS_FOLLOWED_AT_ONCE, GAPS_NOT_COUNTED -> Optional.of(MirroredInput.PURGED);
+            case OFFSETS_IGNORE_OPEN_TRANSACTIONS -> Optional.of(MirroredInput.NOTHING);
+            case RETENTION_IGNORES_COPIED_OFFSETS -> Optional.of(MirroredInput.EXPIRED);
+            case COMPACTION_IGNORES_COPIED_OFFSETS -> Optional.of(MirroredInput.COMPACTED);
+            default -> Optional.empty();
+        };
     }
 
     /** Lets replicas lead, or confirm their tails, without waiting for the store. */

@@ -184,7 +184,9 @@ final class Ledger {
         long laterCount = sent(partition).stream()
                 .filter(write -> write.offset < 0 || write.offset >= start)
                 .count();
-        if (retainedBytes < 0 || (laterCount + 1) * RECORD_BYTES_MAX < retainedBytes) {
+        // MirrorChecker judges what a mirrored input loses.
+        boolean isMirrored = topic.name().startsWith(MirrorSource.INPUT_PREFIX);
+        if (!isMirrored && (retainedBytes < 0 || (laterCount + 1) * RECORD_BYTES_MAX < retainedBytes)) {
             run.fail(Invariant.KEPT_WITHIN_RETENTION, incarnation(partition) + " starts at " + start);
         }
         run.tally().count(Tally.Event.RECORDS_EXPIRED);

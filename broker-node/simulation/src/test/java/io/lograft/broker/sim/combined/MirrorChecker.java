@@ -4,6 +4,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -14,6 +15,7 @@ import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.EndMirrorResponse;
+import io.lograft.proto.v1.MirroredGroupLoss;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 /** Compares a mirror with its source: its metadata all the time, and its records and offsets after the change-over. */
 final class MirrorChecker {
@@ -34,6 +37,11 @@ final class MirrorChecker {
     private final MirrorSource source;
     private final CombinedClient client;
     private final Set<String> openAudits = new TreeSet<>();
+    private final SortedMap<Long, String> copiedInput = new TreeMap<>();
+
+    /** Where the stage's group and the queue continue. */
+    private final SortedMap<String, Long> positions = new TreeMap<>();
+
     private boolean hasAuditBegun;
     private long mentionedAtMs;
 
@@ -77,7 +85,7 @@ final class MirrorChecker {
                 }
                 id(partition).ifPresent(id -> {
                     openAudits.add(partition.toString());
-                    read(partition, id, 0, new TreeMap<>());
+                    read(partition, id, 0, partition.equals(source.input) ? copiedInput : new TreeMap<>());
                 });
             }
             openAudits.add(source.group);
@@ -87,9 +95,54 @@ final class MirrorChecker {
                 checkQueue(id, isPromoted);
             });
         }
+        if (openAudits.isEmpty()) {
+            positions.forEach((group, offset) -> checkInput(group, offset, ending));
+            positions.clear();
+        }
         return openAudits.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Invariant.NOTHING_HANGS.broken("the audit of the mirror waits for " + openAudits));
+    }
+
+    /** Each copied input has its result here, or can be read from this offset on. Any other must be counted. */
+    private void checkInput(String group, long offset, EndMirrorResponse ending) {
+        List<Long> open = LongStream.range(0, end(source.input))
+                .filter(input -> !source.hasResult(input, end(source.output)))
+                .boxed()
+                .toList();
+        List<Long> lost =
+                open.stream().filter(input -> !copiedInput.containsKey(input)).toList();
+        if (open.stream().anyMatch(input -> input < offset && copiedInput.containsKey(input))) {
+            throw Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER.broken(
+                    group + " continues at " + offset + ", and " + open + " have no result");
+        }
+        if (links().stream().anyMatch(link -> link.state() == TopicLink.State.PROMOTED)) {
+            return;
+        }
+        if (source.removal != MirroredInput.PURGED_WITH_SHORT_DELAY
+                && !source.skippedFrom.keySet().containsAll(lost)) {
+            throw Invariant.OFFSETS_KEEP_THEIR_RECORDS.broken(
+                    group + " continues at " + offset + ", and lacks " + lost);
+        }
+        if (open.stream()
+                .anyMatch(input -> input < source.log(source.input).start() && copiedInput.containsKey(input))) {
+            run.tally().count(Tally.Event.MIRRORED_INPUT_HELD);
+        }
+        // A mirror cannot know whether what the source had deleted before the first fetch is still needed.
+        long lostCount = lost.stream()
+                .filter(input -> source.skippedFrom.getOrDefault(input, -1L) != 0)
+                .count();
+        long namedCount = ending.getSkippedRecordsList().stream()
+                .filter(loss -> loss.getGroup().equals(group))
+                .mapToLong(MirroredGroupLoss::getRecordCount)
+                .sum();
+        if (namedCount > 0) {
+            run.tally().count(Tally.Event.MIRRORED_GROUP_SKIPS_RECORDS);
+        }
+        if (namedCount < lostCount && ending.getNotesList().stream().noneMatch(note -> note.contains("NOT known"))) {
+            throw Invariant.SKIPPED_RECORDS_ARE_NAMED.broken(
+                    group + " at " + offset + " lacks " + lost + ", and is told " + namedCount);
+        }
     }
 
     private void requirePromoted(TopicPartition partition) {
@@ -116,8 +169,12 @@ final class MirrorChecker {
             openAudits.remove(partition.toString());
             // A later leader may bring back copied records that were not committed when the copy stopped.
             long copiedEnd = Math.max(end(partition), found.isEmpty() ? 0 : found.lastKey() + 1);
-            SortedMap<Long, String> wanted = source.log(partition).visible().headMap(copiedEnd);
-            if (!found.equals(wanted)) {
+            SortedMap<Long, String> wanted = source.written(partition).headMap(copiedEnd);
+            boolean isRemoved = partition.equals(source.input) && source.removal != MirroredInput.NOTHING;
+            if (isRemoved && found.size() < wanted.size()) {
+                run.tally().count(Tally.Event.MIRRORED_INPUT_REMOVED);
+            }
+            if (isRemoved ? !wanted.entrySet().containsAll(found.entrySet()) : !found.equals(wanted)) {
                 run.fail(Invariant.COPY_EQUALS_SOURCE, partition + " has " + found + " instead of " + wanted);
             }
             return;
@@ -131,7 +188,21 @@ final class MirrorChecker {
         client.<Fetched>toLeader(id, (broker, at) -> broker.fetch(id, start), reply -> {
             reply.ifPresent(fetched -> fetched.records().forEach(record -> found.put(record.offset(), record.value())));
             long next = reply.map(Fetched::nextOffset).orElse(offset);
-            cluster.after(next > offset ? 0 : 200, () -> read(partition, id, next, found));
+            cluster.after(next > offset ? 0 : 200, () -> {
+                if (next > offset) {
+                    read(partition, id, next, found);
+                } else {
+                    readFromStart(partition, id, offset, found);
+                }
+            });
+        });
+    }
+
+    /** Continues at the log start if the offset was deleted. */
+    private void readFromStart(TopicPartition partition, PartitionId id, long offset, SortedMap<Long, String> found) {
+        client.<OffsetLookupResult>toLeader(id, (broker, at) -> broker.start(id), reply -> {
+            long start = reply.orElse(null) instanceof OffsetLookupResult.Found first ? first.offset() : 0;
+            read(partition, id, Math.max(offset, start), found);
         });
     }
 
@@ -168,14 +239,16 @@ final class MirrorChecker {
                     }
                     openAudits.remove(source.queue);
                     long start = Math.min(reply.get().status().startOffset(), end(source.input));
-                    if (isPromoted && start != source.committed().orElse(0L)) {
+                    long wanted = source.committed().orElse(0L);
+                    // A promotion holds nothing, so the standby's retention may have passed the queue since.
+                    if (isPromoted && (source.removal == MirroredInput.EXPIRED ? start < wanted : start != wanted)) {
                         run.fail(
                                 Invariant.PROMOTION_LOSES_NOTHING,
                                 source.queue + " has " + reply.get() + ", and is at " + source.committed()
                                         + " at the source");
                     }
-                    if (start >= 0 && source.outputEnd(start) > end(source.output)) {
-                        run.fail(Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER, source.queue + " continues at " + start);
+                    if (start >= 0) {
+                        positions.put(source.queue, start);
                     }
                 });
     }
@@ -189,12 +262,8 @@ final class MirrorChecker {
         if (ending.getGroupsAtRiskCount() > 0) {
             run.tally().count(Tally.Event.MIRRORED_GROUP_AT_RISK);
         }
-        if (offset.isPresent() && source.outputEnd(offset.get()) > end(source.output)) {
-            run.fail(
-                    Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER,
-                    source.group + " continues at " + offset.get() + ", whose output ends at "
-                            + source.outputEnd(offset.get()) + ", and the copy ends at " + end(source.output));
-        } else if (offset.isPresent() && !offset.equals(source.committed())) {
+        offset.ifPresent(present -> positions.put(source.group, present));
+        if (offset.isPresent() && !offset.equals(source.committed())) {
             run.tally().count(Tally.Event.MIRRORED_OFFSET_HELD_BACK);
         }
     }

@@ -7,7 +7,9 @@ import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.ModelSource;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,10 +33,12 @@ final class MirrorConnection implements SourceClusterClient {
     private final CombinedCluster cluster;
     private final SimWorld world;
     private final MirrorSource source;
+    private final SimProcess process;
     private final Queue<Runnable> arrived = new ArrayDeque<>();
     private final List<CompletableFuture<?>> open = new ArrayList<>();
 
-    MirrorConnection(CombinedCluster cluster, MirrorSource source) {
+    MirrorConnection(CombinedCluster cluster, MirrorSource source, SimProcess process) {
+        this.process = process;
         this.cluster = cluster;
         this.world = cluster.run().world();
         this.source = source;
@@ -81,20 +85,30 @@ final class MirrorConnection implements SourceClusterClient {
             int broker, List<Read> reads, int waitMs, int bytesMax) {
         return ask(waitMs, () -> {
                     boolean isThrottled = world.chance(THROTTLE_CHANCE);
-                    return answers(
-                            reads,
-                            read -> isThrottled
-                                    ? new MirrorFetchResult.Throttled()
-                                    : source.log(read.partition())
-                                            .fetch(
-                                                    new MirrorPartitionCore.FetchPosition(
-                                                            read.offset(), read.lastEpoch()),
-                                                    world.between(1, 20)));
+                    return answers(reads, read -> isThrottled ? new MirrorFetchResult.Throttled() : fetch(read));
                 })
                 .exceptionally(failure -> answers(
                         reads,
                         read -> new MirrorFetchResult.Unavailable(
                                 MirrorFailures.of(failure).getMessage())));
+    }
+
+    private MirrorFetchResult fetch(Read read) {
+        ModelSource log = source.log(read.partition());
+        // A fetch that compares the copy's tail begins below the copy's end.
+        long from = Math.max(read.offset(), copiedEnd(read.partition()));
+        for (long offset = from; offset < log.start(); offset++) {
+            source.skippedFrom.merge(offset, from, Math::min);
+        }
+        return log.fetch(new MirrorPartitionCore.FetchPosition(read.offset(), read.lastEpoch()), world.between(1, 20));
+    }
+
+    private long copiedEnd(TopicPartition partition) {
+        return cluster.image()
+                .topic(partition.topic())
+                .flatMap(topic -> process.member().registry().find(new PartitionId(topic.id(), partition.partition())))
+                .map(replica -> replica.view().highWatermark())
+                .orElse(0L);
     }
 
     private static Map<TopicPartition, MirrorFetchResult> answers(
@@ -135,6 +149,7 @@ final class MirrorConnection implements SourceClusterClient {
                 values.put("retention.ms", "-1");
                 values.put("retention.bytes", "-1");
                 values.put("cleanup.policy", "delete");
+                values.putAll(topic.equals(source.input.topic()) ? source.removal.settings() : Map.of());
                 settings.put(topic, new Settings(values, Set.of(), ""));
             }
             return settings;

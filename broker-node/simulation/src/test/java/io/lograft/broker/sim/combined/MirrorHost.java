@@ -3,9 +3,14 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
+import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.mirror.runtime.GrpcMirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorLoop;
@@ -13,7 +18,9 @@ import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
@@ -21,8 +28,10 @@ import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress.Attempt;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -39,17 +48,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The product's {@link MirrorRuntime} in one process. Its calls to other brokers go through memory, but for those about queues. */
 final class MirrorHost implements MirrorTargetClusterClient {
     private static final long TURN_MS = 40;
     private static final long ANSWER_MS = 2_000;
-    private static final MirrorContext.Settings SETTINGS = new MirrorContext.Settings(
-            TopicDefaults.STANDARD,
-            Map.of("remote.storage.enable", "true", "remote.upload.interval.ms", "3000"),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(1),
-            16 << 20);
 
     private final Mirroring part;
     private final CombinedRun run;
@@ -69,16 +73,30 @@ final class MirrorHost implements MirrorTargetClusterClient {
         this.thread = process.threads().loop("mirror", process.member().clocks());
         this.runtime = MirrorRuntime.withoutThreads(
                 new MirrorContext(
-                        address -> part.connect(),
+                        address -> part.connect(process),
                         new MirrorTargetMetadataClient(new State(process.brokerId(), session), this::submit),
                         new MirrorTargetLogs(process.member().registry(), FetchBatchSource.LOCAL),
                         this,
                         null,
-                        SETTINGS,
+                        settings(),
                         process.member().clocks(),
                         world::nextLong),
                 this::turnLater);
         session.addListener((before, now, records) -> runtime.follow(now));
+    }
+
+    /** A tiered log deletes only when the bucket answers, which may be after a failover has counted the deleted records. */
+    private MirrorContext.Settings settings() {
+        boolean isTiered = part.removal() != MirroredInput.PURGED_WITH_SHORT_DELAY;
+        return new MirrorContext.Settings(
+                TopicDefaults.STANDARD,
+                Map.of("remote.storage.enable", Boolean.toString(isTiered), "remote.upload.interval.ms", "3000"),
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(1),
+                run.mistake() == CombinedMistake.DELETIONS_FOLLOWED_AT_ONCE
+                        ? Duration.ofMillis(1)
+                        : part.removal().deletionDelay(),
+                16 << 20);
     }
 
     MirrorRuntime runtime() {
@@ -101,6 +119,17 @@ final class MirrorHost implements MirrorTargetClusterClient {
             return session.submit(new MetadataCommand.AlterMirror(
                     new MirrorChange.TakeStep(step.mirror(), step.replacedAttempt(), forgetful)));
         }
+        if (run.mistake() == CombinedMistake.GAPS_NOT_COUNTED
+                && command instanceof MetadataCommand.AlterMirror(MirrorChange.Skip skip)) {
+            return session.submit(
+                    new MetadataCommand.AlterMirror(new MirrorChange.Skip(skip.partition(), new TopicLink.Gap(0, 0))));
+        }
+        boolean ignoresOffsets = run.mistake() == CombinedMistake.RETENTION_IGNORES_COPIED_OFFSETS
+                || run.mistake() == CombinedMistake.COMPACTION_IGNORES_COPIED_OFFSETS;
+        if (ignoresOffsets && command instanceof MetadataCommand.AlterMirror(MirrorChange.MoveHolds move)) {
+            return session.submit(new MetadataCommand.AlterMirror(
+                    new MirrorChange.MoveHolds(move.topic(), new TreeMap<>(Map.of(0, MirrorHold.RELEASED)))));
+        }
         return session.submit(command);
     }
 
@@ -115,27 +144,55 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     @Override
-    public CompletableFuture<Map<PartitionId, Long>> committed(String group) {
+    public CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId id) {
+        return overGrpc().groups(id);
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, Long>> offsets(BrokerId leader, List<PartitionId> partitions, Edge edge) {
+        return Futures.all(partitions.stream()
+                        .map(id -> call(
+                                        leader,
+                                        other -> edge == Edge.LOG_START
+                                                ? other.broker.start(id)
+                                                : other.broker.end(id, -1))
+                                .thenApply(result -> switch (result) {
+                                    case OffsetLookupResult.Found found -> Map.entry(id, found.offset());
+                                    case OffsetLookupResult.Refused refused ->
+                                        throw new RequestFailedException(refused.failure());
+                                }))
+                        .toList())
+                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, LocalOffset>> committed(String group) {
         return atCoordinator(
                         group,
                         other -> other.broker
                                 .groups()
                                 .fetchOffsets(new GroupRequest.FetchOffsets(group), new CompletableFuture<>()))
                 .thenApply(reply -> {
-                    Map<PartitionId, Long> offsets = new TreeMap<>();
-                    ((GroupReply.Offsets) reply).offsets().forEach((id, offset) -> offsets.put(id, offset.offset()));
+                    Map<PartitionId, LocalOffset> offsets = new TreeMap<>();
+                    ((GroupReply.Offsets) reply)
+                            .offsets()
+                            .forEach((id, offset) -> offsets.put(
+                                    id,
+                                    new LocalOffset(
+                                            offset.offset(), offset.leaderEpoch() == CommittedOffset.MIRRORED)));
                     return offsets;
                 });
     }
 
     @Override
-    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets) {
+    public CompletableFuture<Void> commit(
+            String group, Map<PartitionId, SourceClusterClient.Position> offsets, int leaderEpoch) {
         GroupRequest.CommitOffsets request = new GroupRequest.CommitOffsets(
                 group,
                 GroupRequest.MemberRef.OUTSIDER,
                 offsets.entrySet().stream()
                         .map(one -> new GroupRequest.OffsetCommit(
-                                one.getKey(), one.getValue().offset(), -1, ""))
+                                one.getKey(), one.getValue().offset(), leaderEpoch, ""))
                         .toList());
         return atCoordinator(group, other -> other.broker.groups().handle(request, new CompletableFuture<>()))
                 .thenAccept(reply -> ((GroupReply.Committed) reply).results().forEach(result -> {
@@ -151,8 +208,13 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     @Override
-    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
-        return overGrpc().queueStart(queue, partition);
+    public CompletableFuture<List<String>> queueTopics(String queue) {
+        return overGrpc().queueTopics(queue);
+    }
+
+    @Override
+    public CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition) {
+        return overGrpc().queueStatus(queue, partition);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.lograft.record.Compression;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 final class MirrorSource {
     static final String CLUSTER_ID = "source";
     static final int BROKER = 1;
+    static final String INPUT_PREFIX = "remote-in-";
 
     final TopicPartition input;
     final TopicPartition output;
@@ -30,6 +32,11 @@ final class MirrorSource {
 
     /** A queue that is always as far as the stage. */
     final String queue;
+
+    final MirroredInput removal;
+
+    /** The offsets of the input that a fetch has found deleted, each with the offset of that fetch. */
+    final Map<Long, Long> skippedFrom = new TreeMap<>();
 
     /** The topics that have {@code read.only=true}. */
     final SortedSet<String> frozen = new TreeSet<>();
@@ -41,15 +48,18 @@ final class MirrorSource {
     /** For each offset that the stage has committed, the end of the output that it has written up to then. */
     private final NavigableMap<Long, Long> outputEnds = new TreeMap<>();
 
+    private final SortedMap<Long, String> purged = new TreeMap<>();
+
     private int leaderEpoch;
     private long downUntilMs;
     private boolean isTransactionOpen;
 
     /** The names differ in each cluster of a run, as a restore brings the earlier copies back. */
-    MirrorSource(CombinedCluster cluster) {
+    MirrorSource(CombinedCluster cluster, MirroredInput removal) {
+        this.removal = removal;
         this.cluster = cluster;
         this.world = cluster.run().world();
-        this.input = new TopicPartition("remote-in-" + cluster.number(), 0);
+        this.input = new TopicPartition(INPUT_PREFIX + cluster.number(), 0);
         this.output = new TopicPartition("remote-out-" + cluster.number(), 0);
         this.group = "remote-stage-" + cluster.number();
         this.queue = "remote-queue-" + cluster.number();
@@ -77,8 +87,18 @@ final class MirrorSource {
                 logs.get(output).endTransaction(Outcome.COMMIT);
             }
             outputEnds.put(read, logs.get(output).end());
+            if (removal.isPurged() && world.chance(0.3)) {
+                cluster.after(world.between(0, 1_500), () -> purgeBelow(read));
+            }
         }
         cluster.after(world.between(100, 700), this::work);
+    }
+
+    private void purgeBelow(long offset) {
+        if (isUp()) {
+            purged.putAll(logs.get(input).visible().headMap(offset));
+            logs.get(input).deleteBelow(offset);
+        }
     }
 
     private void holdTransaction() {
@@ -149,8 +169,16 @@ final class MirrorSource {
         return outputEnds.isEmpty() ? Optional.empty() : Optional.of(outputEnds.lastKey());
     }
 
-    /** Where the output of the input below this offset ends. */
-    long outputEnd(long inputOffset) {
-        return inputOffset == 0 ? 0 : outputEnds.ceilingEntry(inputOffset).getValue();
+    /** The committed records of a partition, with those that were deleted. */
+    SortedMap<Long, String> written(TopicPartition partition) {
+        SortedMap<Long, String> written = log(partition).visible();
+        written.putAll(partition.equals(input) ? purged : Map.of());
+        return written;
+    }
+
+    /** Returns true if the result of an input record lies below this offset of the output. */
+    boolean hasResult(long inputOffset, long outputEnd) {
+        Map.Entry<Long, Long> commit = outputEnds.higherEntry(inputOffset);
+        return commit != null && commit.getValue() <= outputEnd;
     }
 }

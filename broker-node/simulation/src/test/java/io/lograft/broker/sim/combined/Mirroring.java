@@ -30,6 +30,7 @@ final class Mirroring implements CombinedPart {
     private final CombinedRun run;
     private final SimWorld world;
     private final IdentityHashMap<SimProcess, MirrorHost> hosts = new IdentityHashMap<>();
+    private final MirroredInput removal;
     private CombinedCluster cluster;
     private MirrorSource source;
     private MirrorChecker checker;
@@ -41,6 +42,13 @@ final class Mirroring implements CombinedPart {
     Mirroring(CombinedRun run) {
         this.run = run;
         this.world = run.world();
+        this.removal = run.mistake()
+                .neededInput()
+                .orElse(MirroredInput.values()[world.between(0, MirroredInput.values().length - 1)]);
+    }
+
+    MirroredInput removal() {
+        return removal;
     }
 
     @Override
@@ -50,8 +58,8 @@ final class Mirroring implements CombinedPart {
         return List.of();
     }
 
-    SourceClusterClient connect() {
-        return new MirrorConnection(cluster, source);
+    SourceClusterClient connect(SimProcess process) {
+        return new MirrorConnection(cluster, source, process);
     }
 
     /** Empty while the broker is down. */
@@ -62,10 +70,12 @@ final class Mirroring implements CombinedPart {
     @Override
     public void begin(CombinedCluster in) {
         cluster = in;
-        source = new MirrorSource(in);
+        source = new MirrorSource(in, removal);
         checker = new MirrorChecker(in, source);
         ending = Optional.empty();
-        sourceDiesAtMs = world.chance(0.5) ? world.nowMs() + world.between(2_000, 12_000) : Long.MAX_VALUE;
+        sourceDiesAtMs = world.chance(0.5) || run.mistake().neededInput().isPresent()
+                ? world.nowMs() + world.between(2_000, 12_000)
+                : Long.MAX_VALUE;
         source.begin();
         create();
     }
@@ -76,7 +86,7 @@ final class Mirroring implements CombinedPart {
                 new Mirror.Source("source:9092", "", MirrorSource.CLUSTER_ID),
                 Mirror.Selection.ALL,
                 0,
-                false,
+                removal == MirroredInput.EXPIRED,
                 Mirror.State.RUNNING);
         if (cluster.administer(new MetadataCommand.AlterMirror(new MirrorChange.Define(mirror)))) {
             checker.watch();

@@ -49,6 +49,9 @@ record Tally(Map<Tally.Event, Long> counts) {
         MIRROR_FAILED_OVER,
         MIRRORED_OFFSET_HELD_BACK(50),
         MIRRORED_GROUP_AT_RISK(200),
+        MIRRORED_INPUT_REMOVED(30),
+        MIRRORED_INPUT_HELD(100),
+        MIRRORED_GROUP_SKIPS_RECORDS(100),
         PARTITION_AUDITED;
 
         /** Any so many seeds have it. */

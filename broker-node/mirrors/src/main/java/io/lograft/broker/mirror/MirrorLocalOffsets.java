@@ -1,0 +1,131 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.OffsetGaps;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Where the groups and queues of this cluster stand in some of a mirror's topics. Pure.
+ *
+ * @param starts the log start of each partition of those topics
+ */
+public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition, Long> starts) {
+    public static final MirrorLocalOffsets NONE = new MirrorLocalOffsets(List.of(), Collections.emptySortedMap());
+
+    /** A sentence has to stay readable. */
+    private static final int NAMES_MAX = 100;
+
+    /** A consumer group or a queue of this cluster. */
+    public record Group(String name, boolean isQueue, boolean hasMembers) {}
+
+    /**
+     * A group's committed offset, or the offset of a queue's oldest unfinished record.
+     *
+     * @param expiredCount the unfinished records that a queue has passed because they were deleted
+     */
+    public record Offset(Group group, TopicPartition partition, long offset, long expiredCount) {}
+
+    /**
+     * What a group or queue skips because it was deleted.
+     *
+     * @param recordCount counts offsets, so it includes markers and aborted records
+     * @param belowStart the partitions in which a group's offset is out of range
+     */
+    public record Loss(long recordCount, SortedSet<String> topics, SortedSet<TopicPartition> belowStart) {}
+
+    /** Returns the offsets, and one for each group at risk that has none yet, where the copied records began for it. */
+    List<Offset> withGroupsAtRisk(ClusterImage image, String mirror, Predicate<String> isFailedOver) {
+        List<Offset> all = new ArrayList<>(offsets);
+        Set<Map.Entry<String, TopicPartition>> present = offsets.stream()
+                .map(offset -> Map.entry(offset.group().name(), offset.partition()))
+                .collect(Collectors.toSet());
+        image.mirrors()
+                .progress(mirror)
+                .groupsAtRisk()
+                .forEach((group, entries) -> entries.stream()
+                        .flatMap(entry -> FailoverGroupsAtRisk.partitionsOf(entry, image).stream())
+                        .filter(partition -> isFailedOver.test(partition.topic()))
+                        .filter(partition ->
+                                starts.containsKey(partition) && !present.contains(Map.entry(group, partition)))
+                        .forEach(partition -> {
+                            long sourceStart = linkOf(image, partition)
+                                    .map(link ->
+                                            link.hold(partition.partition()).sourceStartOffset())
+                                    .orElse(-1L);
+                            all.add(new Offset(
+                                    new Group(group, false, false),
+                                    partition,
+                                    sourceStart < 0 ? starts.get(partition) : sourceStart,
+                                    0));
+                        }));
+        return all;
+    }
+
+    /** Returns the groups and queues that need records which this cluster lacks, by name. */
+    public SortedMap<String, Loss> losses(ClusterImage image, String mirror, Set<String> failedOverTopics) {
+        SortedMap<String, Loss> losses = new TreeMap<>();
+        for (Offset offset : withGroupsAtRisk(image, mirror, failedOverTopics::contains)) {
+            long count = offset.expiredCount() + missingCount(image, offset);
+            if (count > 0) {
+                Loss before = losses.getOrDefault(offset.group().name(), new Loss(0, new TreeSet<>(), new TreeSet<>()));
+                before.topics().add(offset.partition().topic());
+                if (!offset.group().isQueue() && offset.offset() < starts.get(offset.partition())) {
+                    before.belowStart().add(offset.partition());
+                }
+                losses.put(
+                        offset.group().name(),
+                        new Loss(before.recordCount() + count, before.topics(), before.belowStart()));
+            }
+        }
+        return losses;
+    }
+
+    /** Counts the offsets between a group's offset and the log start, and those in the gaps ahead of it. */
+    private long missingCount(ClusterImage image, Offset offset) {
+        int partition = offset.partition().partition();
+        long from = Math.max(offset.offset(), starts.get(offset.partition()));
+        OffsetGaps jumps = image.topic(offset.partition().topic())
+                .map(topic -> topic.growth().gapsOf(partition))
+                .orElse(OffsetGaps.NONE);
+        List<TopicLink.Gap> gaps = linkOf(image, offset.partition())
+                .map(link -> Optional.ofNullable(link.findings().gaps().get(partition))
+                        .map(link.hold(partition)::with)
+                        .orElse(link.hold(partition))
+                        .gaps())
+                .orElse(List.of());
+        return jumps.countBetween(offset.offset(), from)
+                + gaps.stream()
+                        .mapToLong(gap -> jumps.countBetween(Math.max(from, gap.fromOffset()), gap.toOffset()))
+                        .sum();
+    }
+
+    private static Optional<TopicLink> linkOf(ClusterImage image, TopicPartition partition) {
+        return image.topic(partition.topic()).flatMap(topic -> image.mirrors().link(topic.id()));
+    }
+
+    /** Returns a sentence that ends with the names of these groups, or nothing if there are none. */
+    public static Optional<String> noteOn(Collection<String> groups, String sentence) {
+        SortedSet<String> names = new TreeSet<>(groups);
+        String listed = names.stream()
+                .limit(NAMES_MAX)
+                .map(TopicNameAndConfigValidator::abbreviate)
+                .collect(Collectors.joining(", "));
+        String more = names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "";
+        return names.isEmpty() ? Optional.empty() : Optional.of(sentence + ": " + listed + more);
+    }
+}

@@ -1,0 +1,169 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
+import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.mirror.SourceClusterClient.Position;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides what the way back gives up in the old cluster. Its offsets of groups and queues, and the deletions that followed
+ * from them, belong to the same history as its records. So they go together with records that the source lacks.
+ *
+ * <p>The plan stores no progress, because it can be made again after any of its steps. The caller saves and deletes topics,
+ * then moves the offsets, and only then lets the mirror take over or recreate a topic. A topic that is missing here therefore
+ * shows that records were given up, for as long as an offset can be left to move. Pure.
+ *
+ * @param purgedTopics must be copied again, because this cluster has deleted records that groups will read again
+ * @param replaced the offsets that are lost, with their topic or by a move
+ * @param restarts for those of them in deleted topics that the source has no offset for, where the copied records will begin
+ * @param moves by group, the new offsets in the topics that stay. The mirror brings them forward to the source's
+ * @param runningGroups have members here, which must stop before anything is changed
+ */
+public record MirrorReversalPlan(
+        SortedSet<String> purgedTopics,
+        List<Offset> replaced,
+        Map<Offset, Long> restarts,
+        Map<Group, SortedMap<TopicPartition, Long>> moves,
+        SortedSet<String> runningGroups,
+        List<String> notes) {
+    public static final MirrorReversalPlan NONE = new MirrorReversalPlan(
+            Collections.emptySortedSet(), List.of(), Map.of(), Map.of(), Collections.emptySortedSet(), List.of());
+
+    /**
+     * The new cluster, which is the source of the reversed mirror.
+     *
+     * @param groups those that the mirror selects
+     * @param starts its log starts
+     */
+    public record Source(SortedMap<String, GroupState> groups, Map<TopicPartition, Long> starts) {
+        private OptionalLong offsetFor(Offset here) {
+            GroupState group = groups.get(here.group().name());
+            Position position = group == null
+                            || (group.kind() == GroupState.Kind.QUEUE)
+                                    != here.group().isQueue()
+                    ? null
+                    : group.offsets().get(here.partition());
+            return position == null || position.offset() < 0
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(position.offset());
+        }
+
+        private long start(TopicPartition partition) {
+            return starts.getOrDefault(partition, Long.MAX_VALUE);
+        }
+    }
+
+    /**
+     * The old cluster.
+     *
+     * @param offsets in the topics that the source has mirrored from here
+     * @param deletedTopics those of them that have been deleted for the way back, or have to be
+     */
+    public record Here(MirrorLocalOffsets offsets, Set<String> deletedTopics) {}
+
+    public static MirrorReversalPlan of(Here here, Source source) {
+        SortedSet<String> purged = purgedTopics(here.offsets(), source);
+        if (here.deletedTopics().isEmpty() && purged.isEmpty()) {
+            return withSharedHistory(here.offsets(), source);
+        }
+        // Any result may be among the records that are given up, so a group that the source lacks starts again.
+        for (Offset offset : here.offsets().offsets()) {
+            long start = here.offsets().starts().get(offset.partition());
+            if (source.start(offset.partition()) < start
+                    && source.offsetFor(offset).orElse(0) < start) {
+                purged.add(offset.partition().topic());
+            }
+        }
+        purged.removeAll(here.deletedTopics());
+        return withAbandonedHistory(here, source, purged);
+    }
+
+    /** Returns the topics in which a group of the source stands at records that only the source still has. */
+    private static SortedSet<String> purgedTopics(MirrorLocalOffsets here, Source source) {
+        SortedSet<String> purged = new TreeSet<>();
+        source.groups()
+                .values()
+                .forEach(group -> group.offsets().forEach((partition, position) -> {
+                    if (position.offset() >= source.start(partition)
+                            && position.offset() < here.starts().getOrDefault(partition, 0L)) {
+                        purged.add(partition.topic());
+                    }
+                }));
+        return purged;
+    }
+
+    /** Offsets go to the log start, and not to the source's, because the results before those are not copied yet. */
+    private static MirrorReversalPlan withAbandonedHistory(Here here, Source source, SortedSet<String> purged) {
+        MirrorReversalPlan plan = empty(purged);
+        List<String> onlyHere = new ArrayList<>();
+        for (Offset offset : here.offsets().offsets()) {
+            String topic = offset.partition().topic();
+            if (here.deletedTopics().contains(topic) || purged.contains(topic)) {
+                plan.replaced.add(offset);
+                if (source.offsetFor(offset).isEmpty()) {
+                    plan.restarts.put(offset, source.starts().getOrDefault(offset.partition(), 0L));
+                }
+            } else {
+                plan.move(offset, here.offsets().starts().get(offset.partition()));
+            }
+            if (offset.group().hasMembers()) {
+                plan.runningGroups.add(offset.group().name());
+            }
+            if (source.offsetFor(offset).isEmpty()) {
+                onlyHere.add(offset.group().name());
+            }
+        }
+        MirrorLocalOffsets.noteOn(
+                        onlyHere,
+                        "these groups get no offsets from the source and may lose results, so they start again at the first record")
+                .ifPresent(plan.notes::add);
+        return plan;
+    }
+
+    /** Both clusters have all that the groups here have written, so an offset that stays skips nothing. */
+    private static MirrorReversalPlan withSharedHistory(MirrorLocalOffsets here, Source source) {
+        MirrorReversalPlan plan = empty(new TreeSet<>());
+        List<String> kept = new ArrayList<>();
+        for (Offset offset : here.offsets()) {
+            OptionalLong wanted = source.offsetFor(offset);
+            if (wanted.isEmpty() || offset.group().hasMembers()) {
+                kept.add(offset.group().name());
+            } else if (wanted.getAsLong() < offset.offset()) {
+                plan.move(offset, wanted.getAsLong());
+            }
+        }
+        MirrorLocalOffsets.noteOn(
+                        kept,
+                        "no record is given up, so these groups, which run here or get no offsets from the source, keep theirs")
+                .ifPresent(plan.notes::add);
+        return plan;
+    }
+
+    private static MirrorReversalPlan empty(SortedSet<String> purged) {
+        return new MirrorReversalPlan(
+                purged, new ArrayList<>(), new HashMap<>(), new LinkedHashMap<>(), new TreeSet<>(), new ArrayList<>());
+    }
+
+    /** A queue is also reset to the offset that it has, because it has finished records above that. */
+    private void move(Offset from, long to) {
+        if (from.offset() != to) {
+            replaced.add(from);
+        }
+        if (from.offset() != to || from.group().isQueue()) {
+            moves.computeIfAbsent(from.group(), first -> new TreeMap<>()).put(from.partition(), to);
+        }
+    }
+}
