@@ -79,6 +79,8 @@ public enum Feature {
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),
     SLOW_BROKERS(8, "verdicts on pauses, slow links and a lack of CPU time"),
+    /** Includes the mark on the offsets that a mirror commits. */
+    MIRROR_HOLDS(8, "mirrors that keep the records which their groups need"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

@@ -2,6 +2,7 @@ package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -73,7 +74,11 @@ final class DesiredReplicaStateFactory {
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
-        LogConfig log = logConfig(defaults.log(), settings, topic.internalTopic(), restoreHold);
+        LogConfig log = withMirrorHold(
+                logConfig(defaults.log(), settings, topic.internalTopic(), restoreHold),
+                image,
+                new PartitionId(topic.id(), partition.partition()),
+                defaults);
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
@@ -90,6 +95,18 @@ final class DesiredReplicaStateFactory {
                         image.remote().log(new PartitionId(topic.id(), partition.partition())),
                         restoreHold),
                 topic.growth().gapsOf(partition.partition()));
+    }
+
+    private static LogConfig withMirrorHold(
+            LogConfig log, ClusterImage image, PartitionId partition, ReplicaDefaults defaults) {
+        return image.mirrors()
+                .link(partition.topic())
+                .filter(link -> image.supports(Feature.MIRROR_HOLDS))
+                .map(link -> new DeletionHold(
+                        link.hold(partition.partition()).neededFromOffset(),
+                        defaults.log().cleanup().hold().delayMs()))
+                .map(hold -> log.withCleanup(log.cleanup().with(hold)))
+                .orElse(log);
     }
 
     private static Optional<TopicReadOnlyReason> ban(TopicImage topic, Optional<TopicLink> link) {

@@ -1,13 +1,18 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.queue.QueueAdminResult;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
+import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;
@@ -22,7 +27,13 @@ import io.lograft.proto.v1.DescribeQueueRequest;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.IsolationLevel;
+import io.lograft.proto.v1.ListGroupsRequest;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.OffsetAnswer;
+import io.lograft.proto.v1.OffsetQuery;
 import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.ReportCopiesRequest;
@@ -42,7 +53,7 @@ import java.util.concurrent.CompletableFuture;
 /** Sends a mirror's requests to the brokers of this cluster over gRPC. Implements {@link MirrorTargetClusterClient}. */
 public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, QueueOperations queues, PeerCalls peers)
         implements MirrorTargetClusterClient {
-    private static final long REPORT_MS = 2_000;
+    private static final long QueueAdminResult_MS = 2_000;
     private static final long GROUP_MS = 10_000;
     private static final long VERIFY_MS = 60_000;
 
@@ -52,7 +63,7 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
                 new LeaderLookupResult.Found(broker),
                 MirrorServiceGrpc.getReportCopiesMethod(),
                 ReportCopiesRequest.newBuilder().setName(mirror).build(),
-                REPORT_MS);
+                QueueAdminResult_MS);
     }
 
     @Override
@@ -62,33 +73,76 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<Map<PartitionId, Long>> committed(String group) {
+    public CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId broker) {
+        return call(
+                        new LeaderLookupResult.Found(broker),
+                        GroupServiceGrpc.getListGroupsMethod(),
+                        ListGroupsRequest.getDefaultInstance(),
+                        GROUP_MS)
+                .thenApply(response -> response.getGroupsList().stream()
+                        .map(group -> new MirrorLocalOffsets.Group(
+                                group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
+                        .toList());
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, Long>> offsets(BrokerId leader, List<PartitionId> partitions, Edge edge) {
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
+        for (PartitionId partition : partitions) {
+            OffsetQuery.Builder query = OffsetQuery.newBuilder()
+                    .setTopicId(WireBytes.topicId(partition.topic()))
+                    .setPartition(partition.partition())
+                    .setCurrentLeaderEpoch(-1)
+                    .setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED);
+            request.addQueries(edge == Edge.LOG_START ? query.setEarliest(true) : query.setLatest(true));
+        }
+        return call(
+                        new LeaderLookupResult.Found(leader),
+                        MetadataServiceGrpc.getListOffsetsMethod(),
+                        request.build(),
+                        GROUP_MS)
+                .thenApply(response -> {
+                    Map<PartitionId, Long> offsets = new HashMap<>();
+                    for (OffsetAnswer answer : response.getAnswersList()) {
+                        if (answer.hasFailure()) {
+                            throw refusal(answer.getFailure());
+                        }
+                        offsets.put(
+                                new PartitionId(WireBytes.topicId(answer.getTopicId()), answer.getPartition()),
+                                answer.getOffset());
+                    }
+                    return offsets;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, LocalOffset>> committed(String group) {
         FetchOffsetsRequest request =
                 FetchOffsetsRequest.newBuilder().setGroupId(group).build();
         return callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), request)
                 .thenApply(response -> {
-                    Map<PartitionId, Long> offsets = new HashMap<>();
+                    Map<PartitionId, LocalOffset> offsets = new HashMap<>();
                     response.getOffsetsList()
                             .forEach(offset -> offsets.put(
                                     new PartitionId(
                                             TopicId.fromBytes(
                                                     offset.getTopicId().toByteArray()),
                                             offset.getPartition()),
-                                    offset.getOffset()));
+                                    new LocalOffset(offset.getOffset(), offset.getMirrored())));
                     return offsets;
                 });
     }
 
     @Override
-    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets) {
+    public CompletableFuture<Void> commit(
+            String group, Map<PartitionId, SourceClusterClient.Position> offsets, int leaderEpoch) {
         CommitOffsetsRequest.Builder commit =
                 CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
         offsets.forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
                 .setTopicId(WireBytes.topicId(partition.topic()))
                 .setPartition(partition.partition())
                 .setOffset(position.offset())
-                // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for it.
-                .setLeaderEpoch(-1)
+                .setLeaderEpoch(leaderEpoch)
                 .setMetadata(position.metadata())));
         return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
                 .thenAccept(response -> {
@@ -122,12 +176,28 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     @Override
     public CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition) {
         return queues.command(queue, partition, new QueuePartitionAdminOperation.ListUnfinished())
-                .thenApply(report -> {
-                    if (report.error() != ErrorCode.NONE) {
-                        throw new RequestFailedException(report.error(), report.message());
-                    }
-                    return report.unfinished();
-                });
+                .thenApply(report -> succeeded(report).unfinished());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> queueTopics(String queue) {
+        DescribeQueueRequest describe =
+                DescribeQueueRequest.newBuilder().setQueue(queue).build();
+        return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
+                .thenApply(found -> List.copyOf(found.getTopicsList()));
+    }
+
+    @Override
+    public CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition) {
+        return queues.command(queue, partition, new QueuePartitionAdminOperation.Describe())
+                .thenApply(report -> succeeded(report).status());
+    }
+
+    private static QueueAdminResult succeeded(QueueAdminResult report) {
+        if (report.error() != ErrorCode.NONE) {
+            throw new RequestFailedException(report.error(), report.message());
+        }
+        return report;
     }
 
     @Override

@@ -24,8 +24,8 @@ final class RetentionEnforcer {
     private long nextSearchMs;
     private int leaderEpoch = -1;
 
-    /** Set by any thread. */
-    volatile RetentionHold hold = RetentionHold.NONE;
+    /** Used by any thread. */
+    final MirrorRetentionHold hold;
 
     /** What a restore point needs, as the leader of one epoch was told. */
     record SavedPoint(int leaderEpoch, RestorePointNeeds needs) {}
@@ -42,6 +42,8 @@ final class RetentionEnforcer {
         this.partition = partition;
         this.schedule = schedule;
         this.config = config;
+        this.hold = new MirrorRetentionHold(partition.loop().clock()::nowMs);
+        hold.configure(config.hold());
         this.overdue = new OverdueRecordFinder(
                 partition, () -> nextCheckMs = partition.loop().clock().nowMs());
         this.nextCheckMs = partition.loop().clock().nowMs() + schedule.intervalMs();
@@ -57,6 +59,7 @@ final class RetentionEnforcer {
         }
         if (!newer.equals(config) || !uploaded.equals(remote)) {
             config = newer;
+            hold.configure(newer.hold());
             remote = uploaded;
             nextCheckMs = partition.loop().clock().nowMs();
         }
