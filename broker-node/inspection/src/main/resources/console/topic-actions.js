@@ -33,7 +33,8 @@ export const restoreTopic = (topic, id, denial) => ({
   denial,
   fields: () => [
     el("p", {}, "It gets back its settings, its records and the offsets of its groups."),
-    field("New name, if another topic has this one now", "as", {}, "text", topic),
+    el("p", {}, "If another topic has taken its name, that one is renamed, unless you choose a new name here."),
+    field("New name", "as", {}, "text", topic),
   ],
   run: async (values) => {
     const name = values.as || topic;

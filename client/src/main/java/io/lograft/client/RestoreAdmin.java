@@ -131,9 +131,19 @@ public final class RestoreAdmin {
      *
      * @param notes sentences for the operator
      * @param isComplete every acknowledged record is back, also those that {@code topic} does not count as uploaded
+     * @param replacedTopic the new name of the topic that had the name until this restore
      */
     public record RestoredTopicReport(
-            RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
+            RestoredTopic topic,
+            List<GroupAtRisk> groupsAtRisk,
+            List<String> notes,
+            boolean isComplete,
+            Optional<String> replacedTopic) {
+        public RestoredTopicReport(
+                RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
+            this(topic, groupsAtRisk, notes, isComplete, Optional.empty());
+        }
+
         public RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {
             this(topic, groupsAtRisk, notes, false);
         }
@@ -181,8 +191,10 @@ public final class RestoreAdmin {
     }
 
     /**
-     * Recreates a deleted topic with its settings, its records and the offsets of its groups. Throws with
-     * UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS, or with RESTORE_FAILED if it is too late or the name is ambiguous.
+     * Recreates a deleted topic with its settings, its records and the offsets of its groups. A topic that was
+     * created under its name since keeps its records under another name, which {@link #restoreTopicAs} reports. Throws
+     * with UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS if that topic cannot be renamed, or with RESTORE_FAILED if it is
+     * too late or the name is ambiguous.
      */
     public RestoredTopic restoreTopic(String name) {
         return restoreTopicAs(name, Optional.empty(), name).topic();
@@ -215,7 +227,8 @@ public final class RestoreAdmin {
                 topic(response.getTopic()),
                 groups(response.getGroupsAtRiskList()),
                 List.copyOf(response.getNotesList()),
-                response.getIsComplete());
+                response.getIsComplete(),
+                Optional.of(response.getReplacedTopic()).filter(replaced -> !replaced.isEmpty()));
     }
 
     /**

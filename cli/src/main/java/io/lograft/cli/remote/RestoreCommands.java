@@ -8,17 +8,21 @@ import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.TextTable;
+import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.BackupContents;
 import io.lograft.client.RestoreAdmin.RestoredCluster;
 import io.lograft.client.RestoreAdmin.RestoredTopic;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +40,8 @@ public final class RestoreCommands {
             @Json.Flat TopicRow topic,
             List<RestoreRiskFormatter.Risk> groupsAtRisk,
             List<String> notes,
-            boolean complete) {}
+            boolean complete,
+            Optional<String> replacedTopic) {}
 
     private record ClusterOutcome(
             boolean executed,
@@ -107,6 +112,7 @@ public final class RestoreCommands {
             footer = {
                 "",
                 "The topic must have had remote.storage.enable=true. It is kept for a day by default.",
+                "If a client has created the name again, that topic is renamed, and keeps its records.",
                 "",
                 "Examples:",
                 "  lograft storage status",
@@ -118,7 +124,7 @@ public final class RestoreCommands {
         @Option(
                 names = "--as",
                 paramLabel = "NEW",
-                description = "Restore it under this name, for example if another topic has its name now.")
+                description = "Restore it under this name, and leave its former name to the topic that has it now.")
         private String newName;
 
         @Override
@@ -128,7 +134,12 @@ public final class RestoreCommands {
                     cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
             TopicOutcome json = new TopicOutcome(
-                    json(topic), RestoreRiskFormatter.json(report.groupsAtRisk()), report.notes(), report.isComplete());
+                    json(topic),
+                    RestoreRiskFormatter.json(report.groupsAtRisk()),
+                    report.notes(),
+                    report.isComplete(),
+                    report.replacedTopic());
+            Optional<String> advice = report.replacedTopic().map(replaced -> adviceOnReplaced(cluster, replaced));
             return CliCommandResult.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 if (report.isComplete()) {
@@ -137,6 +148,7 @@ public final class RestoreCommands {
                     out.print(table(List.of(topic)));
                 }
                 report.notes().forEach(note -> out.println("note: " + note));
+                advice.ifPresent(note -> out.println("note: " + note));
                 if (!topic.name().equals(name)) {
                     out.println(
                             "note: groups and queues find the old records only under the new name; for a queue, run:"
@@ -147,6 +159,20 @@ public final class RestoreCommands {
                 }
                 RestoreRiskFormatter.lines(report.groupsAtRisk()).forEach(out::println);
             });
+        }
+
+        /** The restore is done by now, so a failure to look at the other topic must not fail the command. */
+        private String adviceOnReplaced(Lograft cluster, String replaced) {
+            String unread = "groups and queues of " + name + " do not read the records of " + replaced;
+            try (Consumer reader = cluster.consumer()) {
+                List<TopicPartition> partitions = reader.partitionsOf(replaced);
+                Map<TopicPartition, Long> starts = reader.beginningOffsets(partitions);
+                return starts.equals(reader.endOffsets(partitions))
+                        ? "it is empty; to delete it, run: lograft topic delete " + replaced
+                        : unread + "; copy those that they still need";
+            } catch (LograftException e) {
+                return unread + "; whether it has any is unknown: " + e.getMessage();
+            }
         }
     }
 

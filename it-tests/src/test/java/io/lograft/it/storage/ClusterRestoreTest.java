@@ -113,7 +113,7 @@ class ClusterRestoreTest {
         assertThat(operator.runs("group describe billing")).doesNotContain("orders");
         assertThat(operator.tries("topic restore absent").err()).contains("UNKNOWN_TOPIC");
         operator.runs("topic create orders -p 1 -r 1");
-        assertThat(operator.tries("topic restore orders").err()).contains("TOPIC_ALREADY_EXISTS");
+        assertThat(operator.tries("topic restore prices --as orders").err()).contains("TOPIC_ALREADY_EXISTS");
         assertThat(operator.runs("topic restore orders --as before")).contains("restored topic orders as before");
         assertThat(read(operator, "before")).hasSize(190);
         operator.sees("group describe billing", "before +1 +40 ");

@@ -204,6 +204,7 @@ public final class MetadataRecordCodec {
                 .setRestoredEpoch(topic.restoredEpoch())
                 .addAllOffsetGaps(TopicCreationCodec.offsetGaps(topic.growth().offsetGaps()))
                 .addAllRenamedEpochs(topic.growth().renamedEpochs())
+                .setIncarnation(topic.growth().incarnation())
                 .setRestoredMs(topic.restoredMs())
                 .build();
     }

@@ -22,7 +22,8 @@ final class RestoreCommandCodec {
                         .setTopicId(MetadataFieldCodec.bytes(undelete.id()))
                         .setPlacementSeed(undelete.placementSeed())
                         .setNewName(undelete.newName())
-                        .setTimeMs(undelete.timeMs());
+                        .setTimeMs(undelete.timeMs())
+                        .setExchanges(undelete.exchanges());
             case RestoreStep.Begin begin ->
                 stored.getBeginBuilder().setSource(begin.source()).setNextProducerId(begin.nextProducerId());
             case RestoreStep.Adopt adopt ->
@@ -66,7 +67,8 @@ final class RestoreCommandCodec {
                         MetadataFieldCodec.topicId(stored.getUndelete().getTopicId()),
                         stored.getUndelete().getPlacementSeed(),
                         stored.getUndelete().getNewName(),
-                        stored.getUndelete().getTimeMs());
+                        stored.getUndelete().getTimeMs(),
+                        stored.getUndelete().getExchanges());
             case BEGIN ->
                 new RestoreStep.Begin(
                         stored.getBegin().getSource(), stored.getBegin().getNextProducerId());

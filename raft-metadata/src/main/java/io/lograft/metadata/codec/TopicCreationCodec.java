@@ -131,7 +131,8 @@ final class TopicCreationCodec {
                 stored.getOffsetGapsList().stream()
                         .map(gaps -> new OffsetGaps(gaps.getBoundsList()))
                         .toList(),
-                stored.getRenamedEpochsList());
+                stored.getRenamedEpochsList(),
+                stored.getIncarnation());
     }
 
     static List<StoredRecord.Topic.Gaps> offsetGaps(List<OffsetGaps> ofPartitions) {

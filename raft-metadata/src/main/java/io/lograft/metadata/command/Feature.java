@@ -75,6 +75,8 @@ public enum Feature {
     TRIMMED_OBJECTS(8, "retention within remote objects"),
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),
+    /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
+    TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

@@ -310,7 +310,7 @@ public sealed interface MetadataCommand {
                 return Feature.BROKER_HEALTH;
             }
             if (TopicPolicySettingTable.has(key)) {
-                return Feature.TOPIC_POLICIES;
+                return TopicPolicySettingTable.isReservation(key) ? Feature.TOPIC_INCARNATIONS : Feature.TOPIC_POLICIES;
             }
             if (BalanceSettingTable.has(key)) {
                 return Feature.HEALING;
@@ -399,6 +399,10 @@ public sealed interface MetadataCommand {
                 case RestoreStep.Adopt adopt -> adopt.deletedTopics();
                 default -> List.of();
             };
+            if ((step instanceof RestoreStep.Undelete undelete && undelete.exchanges())
+                    || topics.stream().anyMatch(shape -> shape.topic().growth().incarnation() > 0)) {
+                return Feature.TOPIC_INCARNATIONS.version();
+            }
             if (step instanceof RestoreStep.AdoptReplicas
                     || topics.stream()
                             .map(shape -> shape.topic().growth())

@@ -18,8 +18,14 @@ public sealed interface RestoreStep {
      *
      * @param newName empty for the name that it had
      * @param timeMs 0 before metadata version 6
+     * @param exchanges a topic that has the name now gets another one in the same step
      */
-    record Undelete(TopicId id, long placementSeed, String newName, long timeMs) implements RestoreStep {
+    record Undelete(TopicId id, long placementSeed, String newName, long timeMs, boolean exchanges)
+            implements RestoreStep {
+        public Undelete(TopicId id, long placementSeed, String newName, long timeMs) {
+            this(id, placementSeed, newName, timeMs, false);
+        }
+
         public Undelete(TopicId id, long placementSeed) {
             this(id, placementSeed, "", 0);
         }

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /**
  * Extra metadata about a topic's history: replicas that it still lacks, when partitions were added, skipped offset
- * ranges, and renames.
+ * ranges, renames and restores.
  *
  * @param wantedReplicaCount the intended replication factor of a topic that was created with fewer replicas because
  *     brokers were down; 0 once the topic has them all
@@ -20,14 +20,17 @@ import java.util.stream.IntStream;
  *     offsets of lost records. Indexed by partition number; partitions that were added after the last gap are omitted
  * @param renamedEpochs for a topic that was restored under another name: each partition's first leader epoch under the
  *     present name. Partitions that were added later are omitted
+ * @param incarnation how often the topic was restored after a deletion, or renamed. It keeps its id then, so clients
+ *     need this number to notice the change
  */
 public record TopicGrowth(
         int wantedReplicaCount,
         SortedMap<Integer, Long> partitionsAddedMs,
         List<OffsetGaps> offsetGaps,
-        List<Integer> renamedEpochs) {
+        List<Integer> renamedEpochs,
+        int incarnation) {
     /** The value for a topic that is unchanged since its creation and lacks no replicas. */
-    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of());
+    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of(), 0);
 
     public TopicGrowth {
         partitionsAddedMs = Collections.unmodifiableSortedMap(new TreeMap<>(partitionsAddedMs));
@@ -36,13 +39,13 @@ public record TopicGrowth(
     }
 
     public TopicGrowth withWantedReplicas(int replicaCount) {
-        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs);
+        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, incarnation);
     }
 
     public TopicGrowth withAddition(int firstPartition, long timeMs) {
         SortedMap<Integer, Long> added = new TreeMap<>(partitionsAddedMs);
         added.put(firstPartition, timeMs);
-        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs);
+        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs, incarnation);
     }
 
     public OffsetGaps gapsOf(int partition) {
@@ -55,7 +58,8 @@ public record TopicGrowth(
                 wantedReplicaCount,
                 partitionsAddedMs,
                 IntStream.range(0, partitionCount).mapToObj(ofPartition).toList(),
-                renamedEpochs);
+                renamedEpochs,
+                incarnation);
     }
 
     /** 0 if the partition has always had its topic's present name. */
@@ -65,6 +69,11 @@ public record TopicGrowth(
 
     /** Needs {@link Feature#RENAMED_EPOCHS}. */
     public TopicGrowth withRenamedEpochs(List<Integer> epochs) {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs);
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, incarnation);
+    }
+
+    /** Needs {@link Feature#TOPIC_INCARNATIONS}. */
+    public TopicGrowth inNextIncarnation() {
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, incarnation + 1);
     }
 }

@@ -18,6 +18,7 @@ import io.lograft.model.SealedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Keeps a deleted topic that uses remote storage until its replicas have uploaded all records. Such a topic is called
@@ -49,12 +50,17 @@ final class DeletedTopicSealer {
 
     /** No leader epoch spans a change of the name. So no client can write in an epoch in which a tail is confirmed. */
     private static List<MetadataRecord> renamed(TopicImage topic, String name) {
+        return renamed(topic, name, topic.configs());
+    }
+
+    /** Returns the records that give a topic another name and these settings, and each leader a new epoch. */
+    static List<MetadataRecord> renamed(TopicImage topic, String name, SortedMap<String, String> configs) {
         List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicRecord(
                 topic.id(),
                 name,
                 topic.minInsyncReplicas(),
                 topic.flushMode(),
-                topic.configs(),
+                configs,
                 topic.internal(),
                 topic.growth(),
                 topic.restoredEpoch(),

@@ -157,7 +157,8 @@ public final class DynamicSettings {
             return Optional.of(Feature.BROKER_HEALTH);
         }
         if (TopicPolicySettingTable.has(key)) {
-            return Optional.of(Feature.TOPIC_POLICIES);
+            return Optional.of(
+                    TopicPolicySettingTable.isReservation(key) ? Feature.TOPIC_INCARNATIONS : Feature.TOPIC_POLICIES);
         }
         if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED.key())) {
             return Optional.of(Feature.DEAD_LETTERS_ON_EXPIRY);

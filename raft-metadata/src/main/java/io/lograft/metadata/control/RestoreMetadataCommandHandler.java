@@ -12,6 +12,7 @@ import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
@@ -65,21 +66,56 @@ public final class RestoreMetadataCommandHandler {
                             + " cannot be restored: it was purged or remote.storage.delete.delay.ms has passed, and its objects are being deleted");
         }
         String wanted = step.newName().isEmpty() ? name : step.newName();
-        if (image.topic(wanted).isPresent()) {
+        return image.topic(wanted)
+                .map(holder -> exchange(image, step, deleted, holder))
+                .orElseGet(() -> bringBack(image, step, deleted, wanted));
+    }
+
+    /** Both topics change in one step, so that no client can create the name in between. */
+    private static MetadataCommandResult exchange(
+            ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, TopicImage holder) {
+        String name = deleted.topic().name();
+        String otherName = TopicNameExchange.nameOfReplaced(
+                name, step.id(), deleted.topic().growth().incarnation() + 1);
+        Optional<String> blockedReason = step.exchanges()
+                ? TopicNameExchange.blockedReason(image, holder, otherName).map(why -> ", and keeps it because " + why)
+                : Optional.of(
+                        step.newName().isEmpty()
+                                ? ", and renaming it needs metadata version " + Feature.TOPIC_INCARNATIONS.version()
+                                        + " and permission to read and delete it"
+                                : "");
+        if (blockedReason.isPresent()) {
             return MetadataCommandResult.refused(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
-                    "another topic has the name " + wanted + " now; restore the deleted one under a free name with:"
-                            + " lograft topic restore " + name + " --as NEW");
+                    "another topic has the name " + holder.name() + " now" + blockedReason.get()
+                            + "; restore the deleted one under a free name with: lograft topic restore " + name
+                            + " --as NEW");
         }
+        List<MetadataRecord> records = new ArrayList<>(TopicNameExchange.moveAside(holder, otherName));
+        MetadataCommandResult restored =
+                bringBack(image.apply(image.index() + 1, records), step, deleted, holder.name());
+        if (!restored.reply().isOk()) {
+            return restored;
+        }
+        records.addAll(restored.records());
+        return new MetadataCommandResult(records, restored.reply());
+    }
+
+    /** Restores a deleted topic under a name that is free. */
+    private static MetadataCommandResult bringBack(
+            ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, String wanted) {
         Optional<TopicImage> sealed = image.hostedTopic(step.id());
-        boolean isRenamed = !wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS);
+        boolean isRenamed = !wanted.equals(deleted.topic().name()) && image.supports(Feature.RENAMED_EPOCHS);
         if (sealed.isPresent()) {
-            TopicImage topic = isRenamed ? renamed(sealed.get()) : sealed.get();
+            TopicImage next = sealed.get()
+                    .withGrowth(inNextIncarnation(image, sealed.get().growth()));
             return TopicMetadataCommandHandler.checkNewName(image, wanted)
-                    .orElseGet(() -> DeletedTopicSealer.unseal(topic, wanted));
+                    .orElseGet(() -> DeletedTopicSealer.unseal(isRenamed ? renamed(next) : next, wanted));
         }
-        DeletedTopicRecord shape =
+        DeletedTopicRecord kept =
                 deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, 1);
+        DeletedTopicRecord shape =
+                withGrowth(kept, inNextIncarnation(image, kept.topic().growth()));
         MetadataCommandResult created =
                 create(image, isRenamed ? renamed(shape) : shape, wanted, step.placementSeed(), step.timeMs());
         return !image.supports(Feature.RESTORE_EPOCHS)
@@ -93,19 +129,26 @@ public final class RestoreMetadataCommandHandler {
                         created.reply());
     }
 
+    private static TopicGrowth inNextIncarnation(ClusterImage image, TopicGrowth growth) {
+        return image.supports(Feature.TOPIC_INCARNATIONS) ? growth.inNextIncarnation() : growth;
+    }
+
     /** Clients number their batches by a topic's name, so leaders have to know from which epoch on it has its name. */
-    private static TopicImage renamed(TopicImage sealed) {
-        return sealed.withGrowth(sealed.growth()
-                .withRenamedEpochs(sealed.partitions().stream()
+    static TopicImage renamed(TopicImage topic) {
+        return topic.withGrowth(topic.growth()
+                .withRenamedEpochs(topic.partitions().stream()
                         .map(partition -> partition.leaderEpoch() + 1)
                         .toList()));
     }
 
     private static DeletedTopicRecord renamed(DeletedTopicRecord deleted) {
-        TopicRecord topic = deleted.topic();
         List<Integer> epochs = Collections.nCopies(deleted.partitionCount(), deleted.nextEpoch());
+        return withGrowth(deleted, deleted.topic().growth().withRenamedEpochs(epochs));
+    }
+
+    private static DeletedTopicRecord withGrowth(DeletedTopicRecord deleted, TopicGrowth growth) {
         return new DeletedTopicRecord(
-                topic.with(topic.configs(), topic.growth().withRenamedEpochs(epochs)),
+                deleted.topic().with(deleted.topic().configs(), growth),
                 deleted.partitionCount(),
                 deleted.replicationFactor(),
                 deleted.deletedMs(),

@@ -88,7 +88,10 @@ final class ClusterImageBuilder {
     void put(TopicRecord record) {
         TopicImage present = topicsById.get(record.id());
         if (present != null && !present.name().equals(record.name())) {
-            check(present.isSealed() != SealedNames.isSealed(record.name()), () -> "topic renamed by " + record);
+            check(
+                    present.isSealed() != SealedNames.isSealed(record.name())
+                            || record.growth().incarnation() > present.incarnation(),
+                    () -> "topic renamed by " + record);
             topicIdsByName = topicIdsByName.minus(present.name());
         }
         TopicId holder = topicIdsByName.get(record.name());

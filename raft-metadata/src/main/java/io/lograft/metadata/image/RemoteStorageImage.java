@@ -65,6 +65,13 @@ public final class RemoteStorageImage {
         return deleted != null && !deleted.isPurging();
     }
 
+    /** Returns true if a deleted topic of this name can be restored. Walks over the deleted topics. */
+    public boolean hasRestorable(String name) {
+        return deletedTopics.values().stream()
+                .anyMatch(deleted ->
+                        !deleted.isPurging() && deleted.topic().name().equals(name));
+    }
+
     /**
      * Returns the record of this cluster's restore from another cluster's backup, or empty if there was no such
      * restore.

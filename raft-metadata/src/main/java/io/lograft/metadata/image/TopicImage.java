@@ -61,6 +61,11 @@ public record TopicImage(
         return SealedNames.isSealed(name);
     }
 
+    /** Returns how often the topic was restored after a deletion, or renamed. */
+    public int incarnation() {
+        return growth.incarnation();
+    }
+
     public TopicImage withGrowth(TopicGrowth changed) {
         return new TopicImage(
                 id,

@@ -46,6 +46,12 @@ public final class TopicPolicySettingTable {
             .described("The values that topic settings may have, such as retention.ms=1h..30d,flush.mode=commit. A"
                     + " value that a topic takes from the broker counts too.");
 
+    public static final Setting<String> RESERVE_DELETED_PATTERN = ROWS.broker(
+                    "topic.policy.reserve.deleted.pattern", text(PATTERN))
+            .changes(AT_RUN_TIME)
+            .described("If a deleted topic's whole name matches this pattern, no topic can be created under that name"
+                    + " while the deleted one can be restored.");
+
     public static final Setting<String> EXEMPT_PATTERN = ROWS.broker("topic.policy.exempt.pattern", text(PATTERN))
             .changes(AT_RUN_TIME)
             .described("No policy applies to a topic whose whole name matches this pattern.");
@@ -55,5 +61,10 @@ public final class TopicPolicySettingTable {
     /** Returns true if this is the broker-level key of a topic policy setting. */
     public static boolean has(String key) {
         return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
+    }
+
+    /** Returns true for the key of {@link #RESERVE_DELETED_PATTERN}, which the metadata store from version 8 on. */
+    public static boolean isReservation(String key) {
+        return RESERVE_DELETED_PATTERN.key().equals(key);
     }
 }

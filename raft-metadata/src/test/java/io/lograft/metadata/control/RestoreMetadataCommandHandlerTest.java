@@ -2,10 +2,16 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,5 +49,58 @@ final class RestoreMetadataCommandHandlerTest {
                 "orders", new TreeMap<>(Map.of("retention.ms", "5000")), new TreeSet<>(), false));
 
         assertThat(world.image().topic("orders").orElseThrow().restoredMs()).isEqualTo(7_000);
+    }
+
+    @Test
+    void anExchangeKeepsBothTopicsAndRaisesTheirIncarnations() {
+        PartitionId deleted = deleteOrders(MetadataVersion.LATEST);
+        PartitionId newcomer = world.topic("orders", 2, 3, Map.of());
+
+        assertThat(exchange(deleted).isOk()).isTrue();
+
+        TopicImage restored = world.image().topic("orders").orElseThrow();
+        TopicImage replaced = world.image().topic(newcomer.topic()).orElseThrow();
+        assertThat(restored.id()).isEqualTo(deleted.topic());
+        assertThat(List.of(restored.incarnation(), replaced.incarnation())).containsOnly(1);
+        assertThat(replaced.name()).isEqualTo(TopicNameExchange.nameOfReplaced("orders", restored.id(), 1));
+        assertThat(TopicNameExchange.isReplaced(replaced)).isTrue();
+        assertThat(TopicNameExchange.isReplaced(restored)).isFalse();
+        assertThat(replaced.partitions()).hasSize(2).allMatch(partition -> partition.leaderEpoch() == 1);
+        assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(replaced.toRecord())))
+                .isEqualTo(replaced.toRecord());
+    }
+
+    @Test
+    void aTopicThatWasRestoredItselfKeepsItsName() {
+        PartitionId older = deleteOrders(MetadataVersion.LATEST);
+        PartitionId newer = deleteOrders(MetadataVersion.LATEST);
+        exchange(newer);
+
+        assertThat(exchange(older).message()).contains("it was restored itself", "--as NEW");
+        assertThat(world.image().topic("orders").orElseThrow().id()).isEqualTo(newer.topic());
+    }
+
+    @Test
+    void exchangesAndIncarnationsWaitForTheirMetadataVersion() {
+        PartitionId deleted = deleteOrders(Feature.TOPIC_INCARNATIONS.version() - 1);
+
+        assertThat(exchangeCommand(deleted).neededVersion()).isEqualTo(Feature.TOPIC_INCARNATIONS.version());
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0)));
+        assertThat(world.image().topic("orders").orElseThrow().incarnation()).isZero();
+    }
+
+    private PartitionId deleteOrders(int metadataVersion) {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(metadataVersion));
+        PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
+        world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        return id;
+    }
+
+    private MetadataCommandReply exchange(PartitionId deleted) {
+        return world.submit(MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(exchangeCommand(deleted))));
+    }
+
+    private static MetadataCommand exchangeCommand(PartitionId deleted) {
+        return new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0, "", 7_000, true));
     }
 }

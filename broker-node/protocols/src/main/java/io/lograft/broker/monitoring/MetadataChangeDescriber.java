@@ -138,12 +138,15 @@ final class MetadataChangeDescriber {
         TopicImage former = before.topic(id).orElse(null);
         TopicImage topic = now.topic(id).orElse(null);
         if (former != null && topic != null) {
+            if (!former.name().equals(topic.name())) {
+                add("topic", "topic " + former.name() + " was renamed to " + topic.name());
+            }
             addChanges(
                     "topic " + topic.name(), Resource.topic(topic.name()), former.ownSettings(), topic.ownSettings());
         } else if (topic != null) {
             add(
                     "topic",
-                    "topic " + topic.name() + " was created with "
+                    "topic " + topic.name() + (topic.incarnation() > 0 ? " was restored with " : " was created with ")
                             + Amount.of(topic.partitions().size(), "partition") + " of "
                             + Amount.of(topic.replicationFactor(), "replica"));
         } else if (former != null) {

@@ -79,6 +79,7 @@ public final class ClusterMetadataProtoEncoder {
                 .setName(topic.name())
                 .setTopicId(WireBytes.topicId(topic.id()))
                 .setInternal(topic.internal())
+                .setIncarnation(topic.incarnation())
                 .putAllPartitionsAddedMs(topic.growth().partitionsAddedMs())
                 .putAllConfigs(topic.ownSettings());
         for (PartitionImage partition : topic.partitions()) {

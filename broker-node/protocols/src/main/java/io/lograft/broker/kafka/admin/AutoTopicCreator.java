@@ -32,6 +32,10 @@ public final class AutoTopicCreator {
 
     private static final int REPORTED_MAX = 1_000;
 
+    /** The second code is that of a name which a deleted topic keeps. */
+    private static final Set<ErrorCode> REFUSALS_BY_POLICY =
+            Set.of(ErrorCode.POLICY_VIOLATION, ErrorCode.TOPIC_ALREADY_EXISTS);
+
     private final TopicAdminService changes;
     private final MetadataCommandBatchFactory batches;
     private final boolean isAutomatic;
@@ -74,7 +78,8 @@ public final class AutoTopicCreator {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             CompletableFuture<MetadataCommandReply> created = together.create(name, 0, 0, Map.of(), false);
             // A policy refuses before the batch is sent.
-            if (created.state() == Future.State.SUCCESS && created.resultNow().error() == ErrorCode.POLICY_VIOLATION) {
+            if (created.state() == Future.State.SUCCESS
+                    && REFUSALS_BY_POLICY.contains(created.resultNow().error())) {
                 inFlight.remove(name);
                 return refusedByPolicy(name, created.resultNow());
             }
@@ -102,6 +107,9 @@ public final class AutoTopicCreator {
         if (reported.add(name)) {
             LOG.warn("a topic was not created automatically: {}", refusal.message());
         }
-        return Errors.POLICY_VIOLATION;
+        // Only after this code does a client keep asking, and so notice a restore.
+        return refusal.error() == ErrorCode.TOPIC_ALREADY_EXISTS
+                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                : Errors.POLICY_VIOLATION;
     }
 }

@@ -13,6 +13,7 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
+import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -86,6 +87,7 @@ public final class ProduceHandler implements KafkaRequestHandler {
                 } else {
                     ByteBuffer bytes = copyIfSmall(records.buffer(), call.frameBytes());
                     PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
+                    String name = topic.name();
                     ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
                             partition,
                             bytes,
@@ -100,13 +102,31 @@ public final class ProduceHandler implements KafkaRequestHandler {
                                     : batch.inTransaction(
                                             transactionalId, KafkaProtocolConstants.flow(call.api(), call.version())),
                             Optional.of(call.caller()),
-                            (outcome, appendTimeMs) -> results.take(at, outcome, appendTimeMs));
+                            (outcome, appendTimeMs) ->
+                                    results.take(at, forReplacedTopic(outcome, partition, name), appendTimeMs));
                 }
             }
         }
         if (index == 0) {
             results.end();
         }
+    }
+
+    /**
+     * Reports a topic as unknown if a restore has taken its name. A producer that still has its id then asks for
+     * metadata, and sends the batch to the restored topic.
+     */
+    private ProduceOutcome forReplacedTopic(ProduceOutcome outcome, PartitionId partition, String requestedName) {
+        if (outcome instanceof ProduceOutcome.Refused refused
+                && refused.code() == ErrorCode.TOPIC_READ_ONLY
+                && cluster.image()
+                        .topic(partition.topic())
+                        .filter(topic -> TopicNameExchange.isReplaced(topic)
+                                && !topic.name().equals(requestedName))
+                        .isPresent()) {
+            return new ProduceOutcome.Refused(ErrorCode.UNKNOWN_TOPIC, refused.message(), Optional.empty(), -1);
+        }
+        return outcome;
     }
 
     /**

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -32,26 +33,36 @@ public record TopicRestore(RestoreContext context) {
     /** The topic is back by then, and its client must hear of that before it gives the attempt up. */
     private static final long WRITERS_WAIT_MS = 3_000;
 
+    /** What a restore does if another topic has the deleted topic's name. */
+    public enum NameConflict {
+        REFUSE,
+        /** The other topic is renamed, as {@link TopicNameExchange} describes. */
+        EXCHANGE
+    }
+
     /**
      * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreFailures#of} for its
      * failures.
      *
      * @param newName empty for the name that it had
      */
-    public CompletableFuture<RestoreTopicResponse> restore(String name, Optional<TopicId> id, String newName) {
+    public CompletableFuture<RestoreTopicResponse> restore(
+            String name, Optional<TopicId> id, String newName, NameConflict conflict) {
         // This broker may not have heard of the deletion yet.
         return context.currentImage().thenCompose(before -> {
             TopicId chosen = before.topic(newName.isEmpty() ? name : newName)
                     .map(TopicImage::id)
                     .filter(present -> id.equals(Optional.of(present)))
                     .orElseGet(() -> choose(before, name, id));
+            boolean keepsName = newName.isEmpty() || newName.equals(name);
             RestoreStep step = new RestoreStep.Undelete(
                     chosen,
                     context.random().getAsLong(),
-                    newName.equals(name) ? "" : newName,
+                    keepsName ? "" : newName,
                     !before.supports(Feature.RESTORE_EPOCHS)
                             ? 0
-                            : context.clock().wallMs());
+                            : context.clock().wallMs(),
+                    keepsName && conflict == NameConflict.EXCHANGE && before.supports(Feature.TOPIC_INCARNATIONS));
             return context.accepted(context.quorum().submit(new MetadataCommand.RestoreFromStorage(step)))
                     .thenCompose(done -> report(chosen, name, before));
         });
@@ -85,6 +96,10 @@ public record TopicRestore(RestoreContext context) {
                                 RestoreMetadataCommandHandler.asDeletedTopic(topic),
                                 image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
+        image.topic(TopicNameExchange.nameOfReplaced(name, id, topic.incarnation()))
+                .ifPresent(replaced -> report.setReplacedTopic(replaced.name())
+                        .addNotes("another topic had the name " + name + "; it is now the read-only topic "
+                                + replaced.name() + ", and keeps its records"));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return CompletableFuture.completedFuture(report.setIsComplete(true).build());
         }

@@ -44,7 +44,8 @@ final class SealedTopicTest {
     }
 
     private RestoreTopicResponse restoreAs(String newName) {
-        return RestoreRig.outcome(broker, restore.restore("orders", Optional.empty(), newName));
+        return RestoreRig.outcome(
+                broker, restore.restore("orders", Optional.empty(), newName, TopicRestore.NameConflict.EXCHANGE));
     }
 
     private void assertAllComesBackAs(String name) {

@@ -250,7 +250,9 @@ final class StageRestoreTest {
         broker.pass(3_000);
 
         RestoreTopicResponse report = RestoreRig.outcome(
-                broker, new TopicRestore(RestoreRig.context(broker)).restore("orders", Optional.empty(), ""));
+                broker,
+                new TopicRestore(RestoreRig.context(broker))
+                        .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE));
 
         assertThat(report.getGroupsAtRisk(0).getRewindToList())
                 .containsExactly(
@@ -447,6 +449,8 @@ final class StageRestoreTest {
 
     private RestoreTopicResponse restore(String name, TopicId id) {
         return RestoreRig.outcome(
-                broker, new TopicRestore(RestoreRig.context(broker)).restore(name, Optional.of(id), ""));
+                broker,
+                new TopicRestore(RestoreRig.context(broker))
+                        .restore(name, Optional.of(id), "", TopicRestore.NameConflict.EXCHANGE));
     }
 }

@@ -44,7 +44,7 @@ final class TopicRestoreTest {
     }
 
     private RestorableTopic restoreAs(Optional<TopicId> id, String newName) {
-        return RestoreRig.outcome(broker, restore.restore("orders", id, newName))
+        return RestoreRig.outcome(broker, restore.restore("orders", id, newName, TopicRestore.NameConflict.REFUSE))
                 .getTopic();
     }
 
@@ -103,6 +103,24 @@ final class TopicRestoreTest {
 
         assertThat(broker.image().topic("orders").orElseThrow().id()).isEqualTo(OTHER);
         assertThat(broker.image().topic("before").orElseThrow().id()).isEqualTo(ORDERS.topic());
+        assertThat(broker.readFrom(15)).isEqualTo(range(15, 60));
+    }
+
+    @Test
+    void itTakesItsNameBackAndARepeatedCallNamesTheReplacedTopicToo() {
+        createAgain();
+
+        for (int call = 0; call < 2; call++) {
+            String replaced = RestoreRig.outcome(
+                            broker,
+                            restore.restore(
+                                    "orders", Optional.of(ORDERS.topic()), "", TopicRestore.NameConflict.EXCHANGE))
+                    .getReplacedTopic();
+            assertThat(broker.image().topic(replaced).orElseThrow().id()).isEqualTo(OTHER);
+        }
+        broker.pass(3_000);
+
+        assertThat(broker.image().topic("orders").orElseThrow().id()).isEqualTo(ORDERS.topic());
         assertThat(broker.readFrom(15)).isEqualTo(range(15, 60));
     }
 
@@ -166,7 +184,8 @@ final class TopicRestoreTest {
                 real.loop(),
                 real.work(),
                 real.random());
-        var report = new TopicRestore(context).restore("orders", Optional.empty(), "");
+        var report =
+                new TopicRestore(context).restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE);
         broker.pass(4_000);
 
         assertThat(report.resultNow().getNotesList()).anyMatch(note -> note.contains("does not answer"));

@@ -25,12 +25,14 @@ public final class TopicPolicy {
     // RE2 takes linear time, so no topic name can keep a network thread busy.
     private static final Setting<Pattern> NAME = TopicPolicySettingTable.NAME_PATTERN.readAs(TopicPolicy::pattern);
     private static final Setting<Pattern> EXEMPT = TopicPolicySettingTable.EXEMPT_PATTERN.readAs(TopicPolicy::pattern);
+    private static final Setting<Pattern> RESERVED =
+            TopicPolicySettingTable.RESERVE_DELETED_PATTERN.readAs(TopicPolicy::pattern);
     private static final Setting<List<TopicPolicySettingRule>> RULES =
             TopicPolicySettingTable.SETTINGS.readAs(TopicPolicySettingRule::parseAll);
 
     /** All settings of a policy. Their {@code read} refuses a wrong pattern or rule, which the quorum does not. */
     public static final List<Setting<?>> SETTINGS =
-            List.of(NAME, PARTITIONS_MIN, PARTITIONS_MAX, REPLICAS_MIN, REPLICAS_MAX, RULES, EXEMPT);
+            List.of(NAME, PARTITIONS_MIN, PARTITIONS_MAX, REPLICAS_MIN, REPLICAS_MAX, RULES, RESERVED, EXEMPT);
 
     /**
      * A rule that is broken.
@@ -44,6 +46,7 @@ public final class TopicPolicy {
     private final Map<String, String> written;
     private final Optional<Pattern> name;
     private final Optional<Pattern> exempt;
+    private final Optional<Pattern> reserved;
     private final List<TopicPolicySettingRule> rules;
 
     /** Parses a policy from the values of those {@link #SETTINGS} that are set, by key. */
@@ -51,6 +54,7 @@ public final class TopicPolicy {
         this.written = Map.copyOf(written);
         this.name = value(NAME);
         this.exempt = value(EXEMPT);
+        this.reserved = value(RESERVED);
         this.rules = value(RULES).orElse(List.of());
     }
 
@@ -73,6 +77,11 @@ public final class TopicPolicy {
     boolean appliesTo(String topic) {
         return !written.isEmpty()
                 && exempt.filter(pattern -> pattern.matches(topic)).isEmpty();
+    }
+
+    /** Returns true if a deleted topic of this name keeps the name while it can be restored. */
+    boolean reserves(String topic) {
+        return reserved.filter(pattern -> pattern.matches(topic)).isPresent();
     }
 
     Stream<Violation> ofName(String topic) {

@@ -11,6 +11,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -132,9 +133,18 @@ public final class TopicPolicyGuard {
                 || !areValid(image, create.configs())) {
             return Optional.empty();
         }
+        if (policy.reserves(name)
+                && image.topic(name).isEmpty()
+                && image.remote().hasRestorable(name)) {
+            // Kafka Streams takes this code for a topic that is marked for deletion, and keeps trying.
+            return Optional.of(MetadataCommandReply.refused(
+                    ErrorCode.TOPIC_ALREADY_EXISTS,
+                    "the deleted topic " + name + " keeps its name, because of "
+                            + TopicPolicySettingTable.RESERVE_DELETED_PATTERN.key() + "; run lograft topic restore "
+                            + name + ", or lograft topic purge " + name));
+        }
         // Applications create their topics at each start, and rely on TOPIC_ALREADY_EXISTS. That answer is not left to
-        // the
-        // quorum, which may have deleted the topic by now.
+        // the quorum, which may have deleted the topic by now.
         return reply(name, ofTopic(image, name, create.configs(), shape, policy))
                 .map(refusal -> image.topic(name).isEmpty()
                         ? refusal

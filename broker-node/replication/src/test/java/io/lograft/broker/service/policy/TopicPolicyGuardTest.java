@@ -17,9 +17,11 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,6 +227,46 @@ final class TopicPolicyGuardTest {
 
         assertThat(reply.error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(reply.message()).contains("topic.policy." + key, cause);
+    }
+
+    @Test
+    void aDeletedTopicKeepsAReservedNameUntilItIsPurged() {
+        set("topic.policy.reserve.deleted.pattern", ".+-changelog");
+        for (String name : List.of("counts-changelog", "scratch")) {
+            world.submit(new MetadataCommand.CreateTopic(
+                    new TopicId(7, name.length()),
+                    name,
+                    1,
+                    1,
+                    new TreeMap<>(Map.of("remote.storage.enable", "true")),
+                    TopicDefaults.STANDARD,
+                    0,
+                    false,
+                    false));
+            world.submit(new MetadataCommand.DeleteTopic(name, Optional.empty()));
+        }
+
+        create("scratch", 1, 1, Map.of());
+        MetadataCommandReply refusal =
+                topics.create("counts-changelog", 1, 1, Map.of(), false).join();
+        assertThat(refusal.error()).isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
+        assertThat(refusal.message()).contains("topic restore counts-changelog", "topic purge counts-changelog");
+
+        TopicId deleted = new TopicId(7, "counts-changelog".length());
+        world.submit(
+                new MetadataCommand.AdvanceDeletedTopic(deleted, MetadataCommand.AdvanceDeletedTopic.Step.DATED, 1));
+        world.submit(
+                new MetadataCommand.AdvanceDeletedTopic(deleted, MetadataCommand.AdvanceDeletedTopic.Step.PURGING, 0));
+        create("counts-changelog", 1, 1, Map.of());
+    }
+
+    @Test
+    void aReservationWaitsForItsMetadataVersion() {
+        FuzzedMetadata older = worldAt(Feature.TOPIC_INCARNATIONS.version() - 1);
+
+        assertThat(change(older::submit, SettingsOwner.ALL_BROKERS, "topic.policy.reserve.deleted.pattern", ".*")
+                        .message())
+                .contains("metadata version 8");
     }
 
     @Test

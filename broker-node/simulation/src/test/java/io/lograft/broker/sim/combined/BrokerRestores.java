@@ -111,7 +111,7 @@ final class BrokerRestores {
     }
 
     CompletableFuture<RestoreTopicResponse> restoreTopic(String name, TopicId id, String newName) {
-        return topics.restore(name, Optional.of(id), newName);
+        return topics.restore(name, Optional.of(id), newName, TopicRestore.NameConflict.EXCHANGE);
     }
 
     CompletableFuture<RestoreClusterResponse> restoreCluster(RestoreClusterRequest request) {

@@ -4,6 +4,7 @@ import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
+import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
@@ -151,6 +152,7 @@ final class Ledger {
                     && RestoreMetadataCommandHandler.isNew(before, topic.id());
             if (before.remote().isRestorable(topic.id()) && !topic.isSealed()) {
                 undeletions.merge(topic.id(), 1, Integer::sum);
+                requireExchange(before, now, topic);
                 run.tally()
                         .count(
                                 before.hostedTopic(topic.id()).isPresent()
@@ -173,6 +175,25 @@ final class Ledger {
                 history(partition).leaderEpoch = epoch;
             }
         }
+    }
+
+    /** A restore gives a new incarnation. A topic that had the name stays, so the audits still need its records. */
+    private void requireExchange(ClusterImage before, ClusterImage now, TopicImage restored) {
+        if (restored.incarnation()
+                <= before.remote()
+                        .deletedTopics()
+                        .get(restored.id())
+                        .topic()
+                        .growth()
+                        .incarnation()) {
+            run.fail(Invariant.DELETION_LOSES_NOTHING, restored.name() + " is back in its former incarnation");
+        }
+        before.topic(restored.name())
+                .filter(holder -> now.topic(holder.id())
+                        .filter(TopicNameExchange::isReplaced)
+                        .isEmpty())
+                .ifPresent(holder ->
+                        run.fail(Invariant.DELETION_LOSES_NOTHING, "the restore has taken " + holder.toRecord()));
     }
 
     /** Retention may take records only while those after them fill it. */

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes one topic after the other. It then restores the topic, or creates a new one with its name, beside which it may
- * restore the deleted one under another name.
+ * Deletes one topic after the other. It then restores the topic, or creates a new one with its name. After clients have
+ * used that one, it may restore the deleted one in its place, or beside it under another name.
  */
 final class TopicOperator implements CombinedPart {
     private final CombinedRun run;
@@ -57,8 +57,10 @@ final class TopicOperator implements CombinedPart {
         }
         task = Optional.of(name);
         cluster.after(world.between(0, world.chance(0.3) ? 100 : 4_000), () -> {
-            if (world.chance(0.7)) {
+            if (world.chance(0.55)) {
                 restore(name, id, "");
+            } else if (world.chance(0.4)) {
+                recreate(name, () -> cluster.after(world.between(0, 2_000), () -> restore(name, id, "")));
             } else {
                 recreate(name, world.chance(0.5) ? this::next : () -> restore(name, id, name + "." + id.low()));
             }
@@ -95,6 +97,9 @@ final class TopicOperator implements CombinedPart {
                 return;
             }
             run.tally().count(newName.isEmpty() ? Tally.Event.TOPIC_RESTORED : Tally.Event.TOPIC_RESTORED_AS_ANOTHER);
+            if (!reply.get().getReplacedTopic().isEmpty()) {
+                run.tally().count(Tally.Event.TOPICS_EXCHANGED);
+            }
             if (!reply.get().getIsComplete() || reply.get().getGroupsAtRiskCount() > 0) {
                 run.fail(Invariant.DELETION_LOSES_NOTHING, "the restore of " + name + " reports " + reply.get());
             }

@@ -1,0 +1,60 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.TopicId;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Frees the name of a deleted topic for its restore. Running clients often create a topic under that name, and write to
+ * it. That <i>replaced</i> topic keeps its id and its records under another name. It becomes read-only, because a
+ * producer that still knows it by its id would otherwise go on writing there.
+ */
+public final class TopicNameExchange {
+    private static final String MARK = "-replaced-";
+    private static final int FORMER_CHARS_MAX = 200;
+
+    private TopicNameExchange() {}
+
+    /**
+     * Returns the new name of the replaced topic, such as {@code orders-replaced-9f3a17c2-1}. It depends only on the
+     * restored topic, so that a repeated call finds it too.
+     */
+    public static String nameOfReplaced(String name, TopicId restored, int incarnation) {
+        return name.substring(0, Math.min(name.length(), FORMER_CHARS_MAX)) + MARK
+                + HexFormat.of().toHexDigits((int) restored.low()) + "-" + incarnation;
+    }
+
+    /** Returns true if a restore has taken this topic's name, and no operator has made it writable since. */
+    public static boolean isReplaced(TopicImage topic) {
+        return topic.incarnation() > 0
+                && topic.name().contains(MARK)
+                && TopicSettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false);
+    }
+
+    /** Returns why this topic has to keep its name, or empty if it can get the new one. */
+    static Optional<String> blockedReason(ClusterImage image, TopicImage holder, String newName) {
+        if (holder.incarnation() > 0) {
+            // Otherwise a repeated command would put an older topic in the place of the one that it has just restored.
+            return Optional.of("it was restored itself");
+        }
+        if (holder.internal() || image.mirrors().link(holder.id()).isPresent()) {
+            return Optional.of(holder.internal() ? "it is internal" : "it belongs to a mirror");
+        }
+        return image.topic(newName).map(taken -> "its new name " + newName + " is taken too");
+    }
+
+    /** Returns the records that move the topic to its new name. */
+    static List<MetadataRecord> moveAside(TopicImage holder, String newName) {
+        SortedMap<String, String> configs = new TreeMap<>(holder.configs());
+        configs.put(TopicSettingTable.READ_ONLY.topicKey(), "true");
+        TopicImage next = holder.withGrowth(holder.growth().inNextIncarnation());
+        return DeletedTopicSealer.renamed(RestoreMetadataCommandHandler.renamed(next), newName, configs);
+    }
+}
