@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /** The group coordinator's immutable view of the cluster's topic metadata. */
 public interface GroupCoordinatorTopicView {
-    /** Names of all topics that users may subscribe to, sorted; internal ones are not among them. */
+    /** The sorted names that a pattern may match. They lack internal topics, and those that a restore has replaced. */
     List<String> names();
 
     /** Returns true if this reader's subscription patterns are allowed to match the topic. */
@@ -64,5 +64,11 @@ public interface GroupCoordinatorTopicView {
         return Long.MAX_VALUE;
     }
 
-    record Topic(TopicId id, String name, int partitionCount) {}
+    /** A topic that exists. {@code incarnation} rises whenever it is restored or renamed. */
+    record Topic(TopicId id, String name, int partitionCount, int incarnation) {
+        /** A topic that was never restored or renamed. */
+        public Topic(TopicId id, String name, int partitionCount) {
+            this(id, name, partitionCount, 0);
+        }
+    }
 }

@@ -77,6 +77,7 @@ public sealed interface GroupRecord {
      * A generation.
      *
      * @param leaderId the member that assigned; empty where there is no member, or the group has just changed from the consumer protocol
+     * @param topicsHash of the ids and incarnations of the topics that the members read; 0 if it is not known
      */
     record ClassicGeneration(
             String protocolType,
@@ -84,9 +85,21 @@ public sealed interface GroupRecord {
             String protocolName,
             String leaderId,
             List<ClassicMemberState> members,
-            long writtenAtMs) {
+            long writtenAtMs,
+            long topicsHash) {
         public ClassicGeneration {
             members = List.copyOf(members);
+        }
+
+        /** A generation whose topics are not known. */
+        public ClassicGeneration(
+                String protocolType,
+                int generationId,
+                String protocolName,
+                String leaderId,
+                List<ClassicMemberState> members,
+                long writtenAtMs) {
+            this(protocolType, generationId, protocolName, leaderId, members, writtenAtMs, 0);
         }
 
         /** Counts only the bytes that members sent; the rest is short. */
@@ -109,7 +122,8 @@ public sealed interface GroupRecord {
                             members.stream()
                                     .map(member -> member.offeringOnly(protocolName))
                                     .toList(),
-                            writtenAtMs);
+                            writtenAtMs,
+                            topicsHash);
         }
     }
 

@@ -43,13 +43,13 @@ import org.apache.kafka.common.TopicPartition;
  * NAME beat [epoch=E] [owned=0,1] [instance=I] [assignor=A]    the consumer protocol
  * NAME commit partition=P [epoch=E]
  * wait MS | describe
+ * topic ID INCARNATION [unseen=yes]                            the name passes to this topic; id 0 deletes it
  * failover [policy=P] [parity=no]                              the next coordinator reads a compacted log
  * </pre>
  */
 final class MigrationPlayer implements GoldenScripts.Player {
     private static final String GROUP = "g";
-    private static final GroupCoordinatorTopicView.Topic TOPIC =
-            new GroupCoordinatorTopicView.Topic(new TopicId(1, 1), "orders", 4);
+    private static final String TOPIC = "orders";
     private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(10_000, 15_000);
 
     /** What a client remembers. */
@@ -61,7 +61,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
 
     private record Asked(String name, String verb) {}
 
-    private record OneTopic(boolean isUpgraded) implements GroupCoordinatorTopicView {
+    private record OneTopic(boolean isUpgraded, Topic topic) implements GroupCoordinatorTopicView {
         @Override
         public boolean supports(Feature feature) {
             return isUpgraded;
@@ -69,17 +69,18 @@ final class MigrationPlayer implements GoldenScripts.Player {
 
         @Override
         public List<String> names() {
-            return List.of(TOPIC.name());
+            return find(TOPIC).map(Topic::name).stream().toList();
         }
 
         @Override
         public Optional<Topic> find(String name) {
-            return Optional.of(TOPIC).filter(topic -> topic.name().equals(name));
+            return Optional.of(topic)
+                    .filter(one -> one.name().equals(name) && one.id().low() != 0);
         }
 
         @Override
         public boolean exists(TopicId id) {
-            return id.equals(TOPIC.id());
+            return find(TOPIC).isPresent() && id.equals(topic.id());
         }
 
         @Override
@@ -93,6 +94,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
     private final LinkedHashMap<String, GroupRecord> compactedLog = new LinkedHashMap<>();
     private final List<GroupEffect> effects = new ArrayList<>();
     private final Consumer<String> printout;
+    private GroupCoordinatorTopicView.Topic topic = new GroupCoordinatorTopicView.Topic(new TopicId(1, 1), TOPIC, 4);
     private GroupShard shard;
     private long nowMs;
 
@@ -117,6 +119,13 @@ final class MigrationPlayer implements GoldenScripts.Player {
         switch (words[0]) {
             case "wait" -> pass(Long.parseLong(words[1]));
             case "failover" -> failOver(options);
+            case "topic" -> {
+                topic = new GroupCoordinatorTopicView.Topic(
+                        new TopicId(1, Long.parseLong(words[1])), TOPIC, 4, Integer.parseInt(words[2]));
+                if (!options.containsKey("unseen")) {
+                    shard.topicsChanged(new OneTopic(true, topic), clocks(), effects);
+                }
+            }
             case "describe" -> shard.list().forEach(this::describe);
             default -> {
                 requests.add(new Asked(words[0], words[1]));
@@ -145,7 +154,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
                 new GroupCoordinatorSettings(
                         1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, 3_000, policy),
                 (id, kind) -> kind == GroupKind.CLASSIC ? new ClassicGroup(id) : new ConsumerGroup(id),
-                new OneTopic(!options.containsKey("parity")),
+                new OneTopic(!options.containsKey("parity"), topic),
                 name -> name);
         compactedLog.values().forEach(shard::replay);
         shard.loaded(clocks(), effects);
@@ -171,8 +180,8 @@ final class MigrationPlayer implements GoldenScripts.Player {
                         options.getOrDefault("type", "consumer"),
                         List.of(new Protocol(
                                 options.getOrDefault("protocol", "range"),
-                                bytes(ConsumerProtocol.serializeSubscription(new ConsumerPartitionAssignor.Subscription(
-                                        List.of(TOPIC.name()), null, owned))))));
+                                bytes(ConsumerProtocol.serializeSubscription(
+                                        new ConsumerPartitionAssignor.Subscription(List.of(TOPIC), null, owned))))));
             case "sync" -> new Sync(GROUP, ref, assignments(options));
             case "heartbeat" -> new Heartbeat(GROUP, ref);
             case "leave" -> new Leave(GROUP, ref);
@@ -182,9 +191,9 @@ final class MigrationPlayer implements GoldenScripts.Player {
                         identity,
                         epoch,
                         TIMEOUTS,
-                        new GroupMemberSubscription(options.getOrDefault("assignor", ""), List.of(TOPIC.name()), ""),
+                        new GroupMemberSubscription(options.getOrDefault("assignor", ""), List.of(TOPIC), ""),
                         owned.stream()
-                                .map(each -> new PartitionId(TOPIC.id(), each.partition()))
+                                .map(each -> new PartitionId(topic.id(), each.partition()))
                                 .collect(Collectors.toSet()),
                         0);
             case "commit" ->
@@ -192,7 +201,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
                         GROUP,
                         ref,
                         List.of(new GroupRequest.OffsetCommit(
-                                new PartitionId(TOPIC.id(), Integer.parseInt(options.get("partition"))), 1, -1, "")),
+                                new PartitionId(topic.id(), Integer.parseInt(options.get("partition"))), 1, -1, "")),
                         GroupRequest.CommitRules.ofKafka(-1));
             default -> throw new IllegalArgumentException(asked.verb());
         };
@@ -211,7 +220,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
     private static List<TopicPartition> partitions(String numbers) {
         return Arrays.stream(numbers.split(","))
                 .filter(number -> !number.isEmpty())
-                .map(number -> new TopicPartition(TOPIC.name(), Integer.parseInt(number)))
+                .map(number -> new TopicPartition(TOPIC, Integer.parseInt(number)))
                 .toList();
     }
 

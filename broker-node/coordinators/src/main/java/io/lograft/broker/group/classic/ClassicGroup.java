@@ -38,6 +38,10 @@ public final class ClassicGroup implements Group {
     private final SyncGroupHandler syncHandler;
     private final ClassicHeartbeatHandler heartbeatHandler;
     private final LeaveGroupHandler leaveHandler;
+    private final ReplacedTopicFence replacedTopics;
+
+    /** The hash of the topics in the last persisted generation. */
+    private long topicsHash;
 
     /** Creates an empty group. */
     public ClassicGroup(String groupId) {
@@ -49,6 +53,7 @@ public final class ClassicGroup implements Group {
         this.syncHandler = new SyncGroupHandler(members, rebalance, generationCheck);
         this.heartbeatHandler = new ClassicHeartbeatHandler(members, rebalance, generationCheck);
         this.leaveHandler = new LeaveGroupHandler(members, rebalance);
+        this.replacedTopics = new ReplacedTopicFence(members, rebalance);
     }
 
     @Override
@@ -68,6 +73,7 @@ public final class ClassicGroup implements Group {
 
     @Override
     public void handle(long requestId, GroupRequest request, GroupContext context) {
+        replacedTopics.see(context);
         switch (request) {
             case GroupRequest.Join join -> joinHandler.handle(requestId, join, context);
             case GroupRequest.Sync sync -> syncHandler.handle(requestId, sync, context);
@@ -154,17 +160,21 @@ public final class ClassicGroup implements Group {
             throw new IllegalStateException("classic group '" + groupId + "' was to replay " + record);
         }
         rebalance.replay(classic.generation());
+        topicsHash = classic.generation().topicsHash();
     }
 
     @Override
     public void loaded(GroupContext context) {
         members.all().forEach(member -> member.beginSession(context.nowMs()));
         rebalance.loaded(context);
+        replacedTopics.loaded(topicsHash, context);
     }
 
-    /** The leader of the group watches the topics, and joins again. */
+    /** The group's leader notices added and deleted partitions itself, and joins again. */
     @Override
-    public void topicsChanged(GroupContext context) {}
+    public void topicsChanged(GroupContext context) {
+        replacedTopics.topicsChanged(context);
+    }
 
     @Override
     public long nextDeadlineMs() {

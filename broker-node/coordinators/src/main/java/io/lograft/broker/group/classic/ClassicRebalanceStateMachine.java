@@ -9,6 +9,7 @@ import io.lograft.broker.group.GroupReply.JoinedMember;
 import io.lograft.broker.group.GroupReply.Synced;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.OpaqueBytes;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -219,13 +220,17 @@ final class ClassicRebalanceStateMachine {
 
     /** The generation as it would be written with these assignments. */
     ClassicGeneration generation(Map<String, OpaqueBytes> assignments, GroupContext context) {
+        long topicsHash = context.topics().supports(Feature.TOPIC_INCARNATIONS)
+                ? ReplacedTopicFence.hash(members, this, assignments, context)
+                : 0;
         return new ClassicGeneration(
                         protocolType,
                         generationId,
                         protocolName,
                         members.leaderId(),
                         members.states(assignments),
-                        context.wallMs())
+                        context.wallMs(),
+                        topicsHash)
                 .shrunkTo(context.settings().generationBytesMax());
     }
 

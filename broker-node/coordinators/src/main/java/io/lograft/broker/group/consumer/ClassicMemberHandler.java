@@ -17,10 +17,12 @@ import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.JoinGroupValidator;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -59,14 +61,18 @@ final class ClassicMemberHandler {
         Protocol preferred = request.protocols().getFirst();
         ConsumerProtocolCodec.MemberMetadata offer =
                 ConsumerProtocolCodec.decodeMetadata(preferred.metadata()).orElseThrow();
+        Set<PartitionId> owned = ConsumerProtocolCodec.NamedPartition.resolve(offer.owned(), context.topics());
+        if (!given.memberId().isEmpty() && membership.mayMeanFormerTopic(former.orElseThrow(), owned)) {
+            // Only a member that has lost its partitions drops its positions in the former topic.
+            String reason = "a topic of member '" + given.memberId() + "' was recreated or restored";
+            membership.remove(new TreeMap<>(Map.of(given.memberId(), reason)), context);
+            context.refuse(requestId, ErrorCode.UNKNOWN_MEMBER, reason);
+            return;
+        }
         ConsumerMemberState declared = declaredState(request, offer, former.map(ConsumerGroupMember::state), context);
         Optional<LongPollGroupHeartbeat> waiting =
                 former.flatMap(member -> member.session().endWait());
-        membership.joinClassic(
-                declared,
-                former,
-                ConsumerProtocolCodec.NamedPartition.resolve(offer.owned(), context.topics()),
-                context);
+        membership.joinClassic(declared, former, owned, context);
         ConsumerGroupMember member =
                 membership.members().find(declared.identity().memberId()).orElseThrow();
         waiting.ifPresent(wait -> context.reply(

@@ -105,7 +105,29 @@ public final class ConsumerGroup implements Group {
 
     @Override
     public Optional<Refused> refusalToCommit(CommitOffsets request, GroupContext context) {
-        GroupRequest.MemberRef ref = request.member();
+        return refusalOfMember(request.member()).or(() -> refusalOfFormerTopic(request));
+    }
+
+    /**
+     * Kafka's clients commit by a topic's name, also while they give up a former topic of that name. They would retry
+     * after a stale epoch until their rebalance times out, so they get a code that ends the commit.
+     */
+    private Optional<Refused> refusalOfFormerTopic(CommitOffsets request) {
+        if (!request.rules().isKafkaCompatible()) {
+            return Optional.empty();
+        }
+        List<PartitionId> named =
+                request.offsets().stream().map(OffsetCommit::partition).toList();
+        return membership
+                .members()
+                .find(request.member().memberId())
+                .filter(member -> membership.mayMeanFormerTopic(member, named))
+                .map(member -> new Refused(
+                        member.state().isClassic() ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER,
+                        "member '" + member.id() + "' has not given up a deleted or replaced topic yet"));
+    }
+
+    private Optional<Refused> refusalOfMember(GroupRequest.MemberRef ref) {
         Optional<ConsumerGroupMember> meant = membership
                 .members()
                 .find(ref.memberId())

@@ -118,6 +118,16 @@ final class ConsumerGroupReconciler {
         return target.covers(topic);
     }
 
+    /**
+     * Returns true if partitions that a member has named may be those of a former topic of that name. The member then
+     * still holds a topic that no subscription covers any more, and names a partition that it does not hold.
+     */
+    boolean mayMeanFormerTopic(ConsumerGroupMember member, Collection<PartitionId> named) {
+        return !member.holdsAll(named)
+                && Stream.concat(member.assigned().stream(), member.revoking().stream())
+                        .anyMatch(held -> !subscribesTo(held.topic()));
+    }
+
     List<PartitionId> targetOf(ConsumerGroupMember member) {
         return List.copyOf(target.of(member.id()));
     }

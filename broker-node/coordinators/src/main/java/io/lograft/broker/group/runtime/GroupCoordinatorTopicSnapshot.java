@@ -3,6 +3,7 @@ package io.lograft.broker.group.runtime;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -39,7 +40,7 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
         List<String> known = names;
         if (known == null) {
             known = image.topics().stream()
-                    .filter(topic -> !topic.internal())
+                    .filter(topic -> !topic.internal() && !TopicNameExchange.isReplaced(topic))
                     .map(TopicImage::name)
                     .sorted()
                     .toList();
@@ -53,7 +54,7 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
         return image.topic(name)
                 .filter(topic -> !topic.internal())
                 .map(topic ->
-                        new Topic(topic.id(), topic.name(), topic.partitions().size()));
+                        new Topic(topic.id(), topic.name(), topic.partitions().size(), topic.incarnation()));
     }
 
     @Override

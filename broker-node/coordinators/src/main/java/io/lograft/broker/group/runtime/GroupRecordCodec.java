@@ -124,7 +124,8 @@ public final class GroupRecordCodec {
                 .setGenerationId(generation.generationId())
                 .setProtocolName(generation.protocolName())
                 .setLeaderId(generation.leaderId())
-                .setWrittenAtMs(generation.writtenAtMs());
+                .setWrittenAtMs(generation.writtenAtMs())
+                .setTopicsHash(generation.topicsHash());
         for (GroupRecord.ClassicMemberState member : generation.members()) {
             value.addMembers(ClassicMemberValue.newBuilder()
                     .setMemberId(member.identity().memberId())
@@ -329,7 +330,8 @@ public final class GroupRecordCodec {
                                 member.getJoinedAtMs(),
                                 member.getConsumerEpoch()))
                         .toList(),
-                value.getWrittenAtMs());
+                value.getWrittenAtMs(),
+                value.getTopicsHash());
     }
 
     private static GroupRecord.ConsumerMemberState member(String id, ConsumerMemberValue value) {
