@@ -1,14 +1,17 @@
 package io.lograft.client;
 
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -73,10 +76,12 @@ final class AssignedPartitions {
      */
     void begin(
             TopicPartition partition,
+            ClientTopicIncarnation incarnation,
             OffsetCommitEntry committed,
             SeekTarget fromNowOn,
             Supplier<LongConsumer> lookup) {
-        ConsumerPartitionState added = new ConsumerPartitionState(partition, runtime, ++startedCount << 32);
+        ConsumerPartitionState added =
+                new ConsumerPartitionState(partition, incarnation, runtime, ++startedCount << 32);
         assigned.put(partition, added);
         if (committed != null) {
             added.resumeAt(committed.offset(), committed.leaderEpoch());
@@ -85,6 +90,18 @@ final class AssignedPartitions {
         } else if (reset != null) {
             added.seek(reset);
         }
+    }
+
+    /** Continues in the topics that are back since the last call. */
+    void followTopics() {
+        if (runtime.takeNewTopic()) {
+            assigned.values().forEach(ConsumerPartitionState::followTopic);
+        }
+    }
+
+    /** Returns the id of the topic to which the partition's position belongs, or empty if it is not assigned. */
+    Optional<TopicId> topicId(TopicPartition partition) {
+        return Optional.ofNullable(assigned.get(partition)).map(ConsumerPartitionState::topicId);
     }
 
     void end(TopicPartition partition) {

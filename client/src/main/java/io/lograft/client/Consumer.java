@@ -8,6 +8,7 @@ import io.lograft.client.transport.Session;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
@@ -105,6 +106,7 @@ public final class Consumer implements AutoCloseable {
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ConsumerManualAssignment(session, offsetQueries, assigned, group);
         this.feed = new ConsumerPoller(runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory));
+        runtime.onNewTopic(feed::signalStep);
     }
 
     /** Joins the group, which shares the partitions of these topics among its members. They need not exist yet. */
@@ -225,6 +227,14 @@ public final class Consumer implements AutoCloseable {
         return assigned.names();
     }
 
+    /**
+     * Returns the id of the topic to which an assigned partition's position belongs, or empty if the partition is not
+     * assigned. A recreated topic has another id, so store it beside offsets that you keep yourself.
+     */
+    public Optional<TopicId> topicId(TopicPartition partition) {
+        return assigned.topicId(partition);
+    }
+
     /** Sets the offset of the next record to read. Throws IllegalArgumentException if the partition is not assigned. */
     public void seek(TopicPartition partition, long offset) {
         seek(partition, OffsetAndMetadata.of(offset));
@@ -312,8 +322,8 @@ public final class Consumer implements AutoCloseable {
      *
      * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
      * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, RECORDS_DAMAGED or UNKNOWN_TOPIC. The partition keeps its position, and
-     * other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would be empty throws again, until you
-     * assign the partition again or seek in the recreated topic.
+     * other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would be empty throws again, until the
+     * topic is restored, or until you assign the partition again or seek in the recreated topic.
      */
     public List<ConsumerRecord> poll(Duration timeout) {
         return poll(timeout, Integer.MAX_VALUE);
@@ -391,6 +401,7 @@ public final class Consumer implements AutoCloseable {
         if (group != null) {
             group.onPoll();
         }
+        assigned.followTopics();
         manual.beginAdded();
         warnings.check(assigned.byName().keySet(), group);
         assigned.requirePositions();

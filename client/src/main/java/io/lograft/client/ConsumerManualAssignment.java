@@ -99,6 +99,11 @@ final class ConsumerManualAssignment {
         long oldestMs = progress.oldestMs().getOrDefault(topic.id(), LatestOffsetResetResolver.NEVER);
         long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : LatestOffsetResetResolver.NEVER;
         SeekTarget fromNowOn = startPositions.of(partition.topic(), id, sinceMs);
-        assigned.begin(partition, committed, fromNowOn, () -> group == null ? offset -> {} : group.awaitStart(id));
+        assigned.begin(
+                partition,
+                topic.incarnation(),
+                committed,
+                fromNowOn,
+                () -> group == null ? offset -> {} : group.awaitStart(id));
     }
 }

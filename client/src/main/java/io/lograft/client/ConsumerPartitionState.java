@@ -1,10 +1,12 @@
 package io.lograft.client;
 
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.PartitionFetcherEvent;
 import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.model.Failure;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,14 +15,21 @@ import java.util.function.LongConsumer;
 
 /**
  * A consumer's state for one assigned partition: the offset of the next record to return, and a counter of seeks (the
- * generation). Each seek increments the counter, so that data fetched before the seek can be discarded. Owned by: the
- * consumer's thread.
+ * generation). Each seek increments the counter, so that data fetched before the seek can be discarded.
+ *
+ * <p>The position belongs to a topic's id. It stays valid when that topic is restored, but not for another topic of the
+ * same name. Owned by: the consumer's thread.
  */
 final class ConsumerPartitionState {
     static final long UNKNOWN = -1;
 
     private final TopicPartition partition;
     private final ConsumerRuntime runtime;
+    private ClientTopicIncarnation incarnation;
+
+    /** True if the application has set a position after the deletion. It is meant for the next topic of the name. */
+    private boolean awaitsAnyTopic;
+
     private long position = UNKNOWN;
     /** The seek target that is not resolved to an offset yet; null if there is none. */
     private SeekTarget pendingTarget;
@@ -32,13 +41,18 @@ final class ConsumerPartitionState {
 
     private long generation;
     private boolean isPaused;
-    /** Why the partition cannot be read until the application seeks or assigns again; null while it can. */
+    /** The deletion that keeps the partition from being read; null while it can be read. */
     private Failure failure;
 
     /**
      * Creates the state. {@code firstGeneration} must exceed all generations of earlier assignments of the partition.
      */
-    ConsumerPartitionState(TopicPartition partition, ConsumerRuntime runtime, long firstGeneration) {
+    ConsumerPartitionState(
+            TopicPartition partition,
+            ClientTopicIncarnation incarnation,
+            ConsumerRuntime runtime,
+            long firstGeneration) {
+        this.incarnation = incarnation;
         this.partition = partition;
         this.runtime = runtime;
         this.generation = firstGeneration;
@@ -71,7 +85,32 @@ final class ConsumerPartitionState {
         return failure;
     }
 
-    /** Marks the partition as unreadable until the application seeks or assigns it again. */
+    /** Returns the id of the topic to which the position belongs. */
+    TopicId topicId() {
+        return incarnation.id();
+    }
+
+    /** Continues at the position if the topic is in a new incarnation. Returns false if it is not. */
+    boolean followTopic() {
+        if (!adoptIncarnation()) {
+            return false;
+        }
+        failure = null;
+        restart();
+        return true;
+    }
+
+    private boolean adoptIncarnation() {
+        ClientTopicIncarnation now = runtime.incarnationOf(partition);
+        boolean isAdopted = now != null && (awaitsAnyTopic || (now.id().equals(topicId()) && !now.equals(incarnation)));
+        if (isAdopted) {
+            incarnation = now;
+            awaitsAnyTopic = false;
+        }
+        return isAdopted;
+    }
+
+    /** Marks the partition as unreadable until its topic is restored, or the application seeks or assigns it again. */
     void fail(Failure why) {
         failure = why;
     }
@@ -110,10 +149,9 @@ final class ConsumerPartitionState {
     void resumeAt(long offset, int leaderEpoch) {
         position = offset;
         pendingTarget = null;
-        failure = null;
         replaceStart(at -> {});
         lastReadEpoch = leaderEpoch;
-        restart();
+        restartAfterSeek();
     }
 
     void seek(LogStartOrEnd end) {
@@ -127,10 +165,18 @@ final class ConsumerPartitionState {
     void beginAt(SeekTarget place, LongConsumer found) {
         position = UNKNOWN;
         pendingTarget = place;
-        failure = null;
         replaceStart(found);
         lastReadEpoch = -1;
-        restart();
+        restartAfterSeek();
+    }
+
+    /** An application that has not been told of the deletion yet means an offset in the deleted topic. */
+    private void restartAfterSeek() {
+        awaitsAnyTopic |= failure != null;
+        failure = null;
+        if (!followTopic()) {
+            restart();
+        }
     }
 
     private void replaceStart(LongConsumer found) {
@@ -157,11 +203,9 @@ final class ConsumerPartitionState {
     void pause() {
         if (!isPaused) {
             isPaused = true;
-            if (failure != null) {
-                return;
+            if (failure == null && !awaitsAnyTopic) {
+                interrupt();
             }
-            generation++;
-            runtime.send(partition, PartitionFetcherEvent.Pause.INSTANCE, generation);
         }
     }
 
@@ -177,19 +221,25 @@ final class ConsumerPartitionState {
     /** Drops what was fetched, and fetches nothing until {@link #restart}. */
     void interrupt() {
         generation++;
-        runtime.send(partition, PartitionFetcherEvent.Pause.INSTANCE, generation);
+        runtime.send(partition, incarnation, PartitionFetcherEvent.Pause.INSTANCE, generation, offset -> {});
     }
 
     /** Fetches from the position on, unless the partition is paused. */
     void restart() {
         generation++;
-        if (isPaused || isUnpositioned()) {
+        if (isPaused || isUnpositioned() || awaitsAnyTopic) {
             return;
         }
         if (pendingTarget == null) {
-            runtime.send(partition, new PartitionFetcherEvent.Seek(position, lastReadEpoch), generation);
+            runtime.send(
+                    partition,
+                    incarnation,
+                    new PartitionFetcherEvent.Seek(position, lastReadEpoch),
+                    generation,
+                    offset -> {});
         } else {
-            runtime.send(partition, new PartitionFetcherEvent.SeekTo(pendingTarget), generation, onPositioned);
+            runtime.send(
+                    partition, incarnation, new PartitionFetcherEvent.SeekTo(pendingTarget), generation, onPositioned);
         }
     }
 }

@@ -165,16 +165,9 @@ final class ConsumerPoller {
         ConsumerPartitionState partition = assigned.get(chunk.partition());
         Failure failure = chunk.failure();
         boolean isStale = partition == null || partition.generation() != chunk.generation();
-        // The group revokes the partitions of a deleted topic, so the application needs no error.
-        boolean isTakenBack =
-                failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC && group != null && group.isSubscribed();
-        if (isStale || isTakenBack) {
-            finishChunk();
-        } else if (FetchedChunk.RESTORED.equals(failure)) {
-            // The group may never have noticed the deletion. A consumer without one has got its error.
-            if (partition.failure() == null) {
-                partition.restart();
-            }
+        boolean isDeletion = failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC;
+        // The application needs no error if the topic is back, or if the group revokes its partitions.
+        if (isStale || (isDeletion && (partition.followTopic() || (group != null && group.isSubscribed())))) {
             finishChunk();
         } else if (FetchedChunk.NO_MEMORY.equals(failure) || FetchedChunk.NO_MEMORY.equals(current.failure())) {
             // Waiting with the chunk in memory could keep the memory from ever being enough.
@@ -182,7 +175,7 @@ final class ConsumerPoller {
             interrupted.add(chunk.partition());
             finishChunk();
         } else if (failure != null) {
-            if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
+            if (isDeletion) {
                 partition.fail(failure);
             }
             return fail(failure, records, true);

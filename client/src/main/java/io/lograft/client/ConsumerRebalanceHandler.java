@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.group.ClientFetchedGroupOffsets;
 import io.lograft.client.core.group.ClientGroupMemberPort;
 import io.lograft.client.core.group.ClientGroupMemberSettings;
@@ -52,7 +52,6 @@ final class ConsumerRebalanceHandler {
     private final long autoCommitNs;
 
     private final Map<PartitionId, TopicPartition> names = new HashMap<>();
-    private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
     /**
      * Partitions whose revocation or loss the listener is handling; if it closes the consumer, it is not told again.
      */
@@ -223,8 +222,8 @@ final class ConsumerRebalanceHandler {
     private void assign(Map<TopicPartition, ClientPendingAssignmentTracker.Start> partitions) {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
-            ids.put(partition, start.id());
-            reading.begin(partition, start.committed(), start.fromNowOn(), () -> awaitStart(start.id()));
+            reading.begin(
+                    partition, start.incarnation(), start.committed(), start.fromNowOn(), () -> awaitStart(start.id()));
         });
         listener.onAssigned(new TreeSet<>(partitions.keySet()));
     }
@@ -287,7 +286,6 @@ final class ConsumerRebalanceHandler {
         for (PartitionId id : partitions) {
             TopicPartition name = names.remove(id);
             if (name != null) {
-                ids.remove(name);
                 autoCommitted.remove(name);
                 reading.end(name);
             }
@@ -364,22 +362,20 @@ final class ConsumerRebalanceHandler {
         });
     }
 
-    /** Throws unless the partition exists. Waits for metadata if the group has not assigned it. */
+    /** Throws unless the partition exists. Waits for metadata if it is not assigned. */
     void checkKnown(TopicPartition partition) {
-        if (!ids.containsKey(partition)) {
+        if (!reading.contains(partition)) {
             offsetQueries.checkExists(partition);
         }
     }
 
+    /** An offset of an assigned partition belongs to the topic that was read, even if another has its name now. */
     private PartitionId idOf(TopicPartition partition) {
-        PartitionId assigned = ids.get(partition);
-        ClientMetadataSnapshot.Topic topic = session.metadata().view().topics().get(partition.topic());
-        if (assigned != null || topic == null) {
-            return assigned;
-        }
-        return partition.partition() < topic.partitions().size()
-                ? new PartitionId(topic.id(), partition.partition())
-                : null;
+        return reading.topicId(partition)
+                .or(() -> Optional.ofNullable(session.metadata().view().incarnationOf(partition))
+                        .map(ClientTopicIncarnation::id))
+                .map(topic -> new PartitionId(topic, partition.partition()))
+                .orElse(null);
     }
 
     /** Fetches the group's committed offsets of these existing partitions, waiting for the coordinator. */

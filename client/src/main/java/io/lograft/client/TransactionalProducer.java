@@ -10,13 +10,16 @@ import io.lograft.client.transport.group.TransactionCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,7 +146,7 @@ public final class TransactionalProducer implements AutoCloseable {
      * transaction if the consumer has lost one of the partitions. The consumer needs an {@code autoCommit} of zero.
      */
     public void sendOffsets(Consumer consumer, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        sendOffsets(() -> consumer.groupGeneration(offsets.keySet()), offsets);
+        sendOffsets(() -> consumer.groupGeneration(offsets.keySet()), consumer::topicId, offsets);
     }
 
     /**
@@ -151,15 +154,21 @@ public final class TransactionalProducer implements AutoCloseable {
      * them.
      */
     public void sendOffsets(GroupGeneration member, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        sendOffsets(() -> member, offsets);
+        sendOffsets(() -> member, partition -> Optional.empty(), offsets);
     }
 
-    private void sendOffsets(Supplier<GroupGeneration> member, Map<TopicPartition, OffsetAndMetadata> offsets) {
+    /**
+     * {@code readTopics} gives the topic that an offset was read from, if that is known. Another may have its name now.
+     */
+    private void sendOffsets(
+            Supplier<GroupGeneration> member,
+            Function<TopicPartition, Optional<TopicId>> readTopics,
+            Map<TopicPartition, OffsetAndMetadata> offsets) {
         enter();
         try {
             if (!offsets.isEmpty()) {
                 check(progress.write());
-                Failure failure = commitOffsets(member, offsets);
+                Failure failure = commitOffsets(member, readTopics, offsets);
                 check(failure == null ? null : progress.writeFailed(failure));
             }
         } finally {
@@ -168,14 +177,19 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     private Failure commitOffsets(
-            Supplier<GroupGeneration> membership, Map<TopicPartition, OffsetAndMetadata> offsets) {
+            Supplier<GroupGeneration> membership,
+            Function<TopicPartition, Optional<TopicId>> readTopics,
+            Map<TopicPartition, OffsetAndMetadata> offsets) {
         try {
             Map<PartitionId, OffsetCommitEntry> points = new HashMap<>();
             offsets.forEach((partition, offset) -> {
                 offsetQueries.checkExists(partition);
+                TopicId topic = readTopics
+                        .apply(partition)
+                        .orElseGet(() ->
+                                offsetQueries.awaitTopic(partition.topic()).id());
                 points.put(
-                        new PartitionId(
-                                offsetQueries.awaitTopic(partition.topic()).id(), partition.partition()),
+                        new PartitionId(topic, partition.partition()),
                         new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), offset.metadata()));
             });
             GroupGeneration member = membership.get();

@@ -3,8 +3,11 @@ package io.lograft.client.core;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 
 /**
  * Caches the newest cluster metadata that the SDK has received. It ignores older updates, and replaces a partition's
@@ -28,8 +31,11 @@ public final class ClientMetadataCache {
         return view;
     }
 
-    /** Applies an update from the metadata subscription. */
-    public Outcome apply(ClientMetadataUpdate update) {
+    /**
+     * Applies an update from the metadata subscription. Unless it is the first, it adds one event to {@code replaced}
+     * for each name that stands for another incarnation now.
+     */
+    public Outcome apply(ClientMetadataUpdate update, List<TopicReplaced> replaced) {
         if (!view.isEmpty() && !view.clusterId().equals(update.clusterId())) {
             return Outcome.OTHER_CLUSTER;
         }
@@ -49,8 +55,24 @@ public final class ClientMetadataCache {
         }
         update.removedTopics().forEach(topics::remove);
         update.topics().forEach(topic -> topics.put(topic.name(), newest(topic)));
+        ClientMetadataSnapshot before = view;
         view = new ClientMetadataSnapshot(update.clusterId(), update.index(), update.controllerId(), brokers, topics);
+        if (!before.isEmpty()) {
+            addReplacements(before, update, replaced);
+        }
         return Outcome.APPLIED;
+    }
+
+    private void addReplacements(
+            ClientMetadataSnapshot before, ClientMetadataUpdate update, List<TopicReplaced> replaced) {
+        Set<String> names =
+                new LinkedHashSet<>(update.isFull() ? before.topics().keySet() : update.removedTopics());
+        update.topics().forEach(topic -> names.add(topic.name()));
+        for (String name : names) {
+            if (!Objects.equals(before.incarnationOf(name), view.incarnationOf(name))) {
+                replaced.add(new TopicReplaced(name, before.incarnationOf(name), view.incarnationOf(name)));
+            }
+        }
     }
 
     /**
@@ -78,7 +100,7 @@ public final class ClientMetadataCache {
         topics.put(
                 topic.name(),
                 new ClientMetadataSnapshot.Topic(
-                        topic.name(), topicId, List.copyOf(partitions), topic.partitionsAddedMs()));
+                        topic.name(), topic.incarnation(), List.copyOf(partitions), topic.partitionsAddedMs()));
         Map<Integer, ClientMetadataSnapshot.Broker> brokers = new HashMap<>(view.brokers());
         if (broker != null) {
             brokers.putIfAbsent(broker.id(), broker);
@@ -87,10 +109,14 @@ public final class ClientMetadataCache {
         return true;
     }
 
-    /** Returns the topic, keeping each cached partition that has a later leader epoch. */
+    /**
+     * Returns the topic. If it is the cached one, it keeps its incarnation, and each partition of a later leader epoch.
+     */
     private ClientMetadataSnapshot.Topic newest(ClientMetadataSnapshot.Topic topic) {
         ClientMetadataSnapshot.Topic known = view.topics().get(topic.name());
-        if (known == null || !known.id().equals(topic.id())) {
+        if (known == null
+                || !known.id().equals(topic.id())
+                || known.incarnation().number() != topic.incarnation().number()) {
             return topic;
         }
         List<ClientMetadataSnapshot.Partition> partitions = new ArrayList<>(topic.partitions());
@@ -101,6 +127,6 @@ public final class ClientMetadataCache {
             }
         }
         return new ClientMetadataSnapshot.Topic(
-                topic.name(), topic.id(), List.copyOf(partitions), topic.partitionsAddedMs());
+                topic.name(), known.incarnation(), List.copyOf(partitions), topic.partitionsAddedMs());
     }
 }

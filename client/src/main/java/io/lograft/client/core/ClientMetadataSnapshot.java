@@ -57,10 +57,23 @@ public record ClientMetadataSnapshot(
      *
      * @param partitionsAddedMs when partitions were added, by the first number of each addition
      */
-    public record Topic(String name, TopicId id, List<Partition> partitions, Map<Integer, Long> partitionsAddedMs) {
+    public record Topic(
+            String name,
+            ClientTopicIncarnation incarnation,
+            List<Partition> partitions,
+            Map<Integer, Long> partitionsAddedMs) {
+        /** Creates a topic in its first incarnation. */
+        public Topic(String name, TopicId id, List<Partition> partitions, Map<Integer, Long> partitionsAddedMs) {
+            this(name, new ClientTopicIncarnation(id, 0, 0), partitions, partitionsAddedMs);
+        }
+
         /** Creates a topic to which no partitions were added. */
         public Topic(String name, TopicId id, List<Partition> partitions) {
             this(name, id, partitions, Map.of());
+        }
+
+        public TopicId id() {
+            return incarnation.id();
         }
 
         /** Returns true if the partition is known to have been added after this time. */
@@ -121,6 +134,17 @@ public record ClientMetadataSnapshot(
     /** The topic with this id; empty if it was deleted, even if another has its name now. */
     public Optional<Topic> topic(TopicId id) {
         return topics.values().stream().filter(topic -> topic.id().equals(id)).findFirst();
+    }
+
+    /** Returns the incarnation of the topic that has this name, or null if there is none. */
+    public ClientTopicIncarnation incarnationOf(String name) {
+        Topic topic = topics.get(name);
+        return topic == null ? null : topic.incarnation();
+    }
+
+    /** Returns the incarnation of the topic that has this partition, or null if there is none. */
+    public ClientTopicIncarnation incarnationOf(TopicPartition partition) {
+        return absenceOf(partition) == null ? incarnationOf(partition.topic()) : null;
     }
 
     /** Returns the error for an unknown topic or partition, or null if the view has the partition. */

@@ -117,7 +117,7 @@ public final class Delivery {
      */
     public String receipt() {
         return new QueueLeaseReceipt(
-                        member,
+                        member + leased.terms().receiptSuffix(),
                         record.topicPartition(),
                         record.offset(),
                         leased.terms().retentionMs())

@@ -8,6 +8,7 @@ import io.lograft.client.core.ClientMetadataCache;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.ClientMetadataWaitDeadline;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.client.core.TopicReplaced;
 import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -49,6 +50,7 @@ public final class ClientMetadataUpdater {
     private final ClientConnectionPool connections;
     private final ClientMetadataCache cache = new ClientMetadataCache();
     private final List<Consumer<ClientMetadataSnapshot>> listeners = new ArrayList<>();
+    private final List<Consumer<TopicReplaced>> replacementListeners = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
 
     private volatile ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
@@ -148,10 +150,23 @@ public final class ClientMetadataUpdater {
         listeners.remove(listener);
     }
 
+    /**
+     * Calls the listener on the loop for each replaced topic: after {@link #view} shows it, and before the other
+     * listeners.
+     */
+    public void onTopicReplaced(Consumer<TopicReplaced> listener) {
+        replacementListeners.add(listener);
+    }
+
+    /** Removes a listener that {@link #onTopicReplaced} has added. */
+    public void removeReplacementListener(Consumer<TopicReplaced> listener) {
+        replacementListeners.remove(listener);
+    }
+
     /** Applies a broker's leader hint at once. */
     void hint(TopicId topic, int partition, LeaderHint hint) {
         if (cache.applyHint(topic, partition, MetadataUpdateProtoDecoder.leader(hint), hint.getLeaderEpoch())) {
-            publish();
+            publish(List.of());
         }
     }
 
@@ -224,10 +239,11 @@ public final class ClientMetadataUpdater {
         loop.schedule(this::openNext, failures < candidateCount ? 0 : Backoff.REQUESTS.delayMs(failures));
     }
 
-    private void publish() {
+    private void publish(List<TopicReplaced> replaced) {
         ClientMetadataSnapshot newest = cache.view();
         view = newest;
         connections.viewChanged(newest);
+        List.copyOf(replacementListeners).forEach(replaced::forEach);
         for (Consumer<ClientMetadataSnapshot> listener : List.copyOf(listeners)) {
             listener.accept(newest);
         }
@@ -302,7 +318,8 @@ public final class ClientMetadataUpdater {
             if (!isInUse()) {
                 return;
             }
-            switch (cache.apply(MetadataUpdateProtoDecoder.update(message))) {
+            List<TopicReplaced> replaced = new ArrayList<>();
+            switch (cache.apply(MetadataUpdateProtoDecoder.update(message), replaced)) {
                 case OTHER_CLUSTER ->
                     replace(new Failure(
                             ErrorCode.CLUSTER_ID_MISMATCH,
@@ -319,7 +336,7 @@ public final class ClientMetadataUpdater {
                         hasAnswered = true;
                         probe();
                     }
-                    publish();
+                    publish(replaced);
                 }
             }
         }

@@ -1,6 +1,8 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
+import io.lograft.client.core.TopicReplaced;
 import io.lograft.client.core.fetch.FetchCredit;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.PartitionFetcher;
@@ -11,7 +13,6 @@ import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.FetchPosition;
 import io.lograft.proto.v1.FetchRemoval;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -55,11 +57,14 @@ public final class ConsumerRuntime {
     private final Map<TopicPartition, Failure> readFailures = new ConcurrentHashMap<>();
     private final Consumer<ClientMetadataSnapshot> onView = this::onView;
 
+    private final Consumer<TopicReplaced> onReplaced = this::onReplaced;
+    private final AtomicBoolean hasNewTopic = new AtomicBoolean();
     private final Map<TopicPartition, PartitionState> partitionStates = new HashMap<>();
     /** The partition count of each topic that is assigned as a whole. */
     private final Map<String, Integer> watched = new HashMap<>();
 
     private Runnable onPartitionsAdded = () -> {};
+    private Runnable onNewTopic = () -> {};
     private final Map<PartitionId, PartitionState> byId = new HashMap<>();
     private final Map<Integer, FetchStream> streams = new HashMap<>();
     private final Map<Integer, FetchCredit> credits = new HashMap<>();
@@ -82,26 +87,28 @@ public final class ConsumerRuntime {
             Isolation isolation,
             String rack) {}
 
-    /** One partition being read. */
+    /** One partition being read, in one incarnation of its topic. */
     private static final class PartitionState {
         private final TopicPartition partition;
+        private final ClientTopicIncarnation incarnation;
         private final PartitionFetcher reader;
-        private TopicId topicId;
         private ClientMetadataSnapshot seenView;
-        /** Its topic was deleted. */
-        private boolean isGone;
-
-        /** The topic was restored, and the application was notified. Its next request gets a new state. */
-        private boolean isRestored;
-
         private boolean isRemoved;
-
         private long generation;
         private LongConsumer onPositioned = offset -> {};
 
-        private PartitionState(TopicPartition partition, LogStartOrEnd outOfRange, long firstNumber) {
+        private PartitionState(
+                TopicPartition partition,
+                ClientTopicIncarnation incarnation,
+                LogStartOrEnd outOfRange,
+                long firstNumber) {
             this.partition = partition;
+            this.incarnation = incarnation;
             this.reader = new PartitionFetcher(outOfRange, firstNumber);
+        }
+
+        private PartitionId id() {
+            return new PartitionId(incarnation.id(), partition.partition());
         }
 
         private void reportPosition(long offset) {
@@ -122,7 +129,10 @@ public final class ConsumerRuntime {
         this.connections = connections;
         this.offsets = offsets;
         this.settings = settings;
-        loop.execute(() -> metadata.onChange(onView));
+        loop.execute(() -> {
+            metadata.onChange(onView);
+            metadata.onTopicReplaced(onReplaced);
+        });
         metadata.start();
     }
 
@@ -162,27 +172,38 @@ public final class ConsumerRuntime {
         });
     }
 
-    /** Sends an event to a partition's fetcher. {@code generation} marks the resulting chunks. */
-    public void send(TopicPartition partition, PartitionFetcherEvent event, long generation) {
-        send(partition, event, generation, offset -> {});
+    /** Returns the incarnation of the topic that has this partition now, or null if there is none. */
+    public ClientTopicIncarnation incarnationOf(TopicPartition partition) {
+        return metadata.view().incarnationOf(partition);
+    }
+
+    /** Runs {@code listener} on the client loop when {@link #takeNewTopic} has become true. */
+    public void onNewTopic(Runnable listener) {
+        loop.execute(() -> onNewTopic = listener);
+    }
+
+    /** Returns true if a topic was created or restored since the last call. */
+    public boolean takeNewTopic() {
+        return hasNewTopic.get() && hasNewTopic.getAndSet(false);
     }
 
     /**
-     * Sends an event to a partition's fetcher. If it causes an offset lookup, {@code onPositioned} gets the offset on
-     * the client loop.
+     * Sends an event to a partition's fetcher. If the partition's topic is not in this incarnation, now or later, a
+     * chunk reports UNKNOWN_TOPIC.
+     *
+     * @param generation marks the resulting chunks
+     * @param onPositioned gets the offset on the client loop, if the event causes an offset lookup
      */
     public void send(
-            TopicPartition partition, PartitionFetcherEvent event, long generation, LongConsumer onPositioned) {
+            TopicPartition partition,
+            ClientTopicIncarnation incarnation,
+            PartitionFetcherEvent event,
+            long generation,
+            LongConsumer onPositioned) {
         loop.execute(() -> {
             if (!isClosed) {
-                PartitionState former = partitionStates.get(partition);
-                if (former != null && former.isGone) {
-                    // The application's request is meant for the topic that has the name now.
-                    partitionStates.remove(partition);
-                    byId.values().remove(former);
-                }
                 PartitionState state = partitionStates.computeIfAbsent(
-                        partition, p -> new PartitionState(p, settings.outOfRange(), ++laneCount << 32));
+                        partition, p -> new PartitionState(p, incarnation, settings.outOfRange(), ++laneCount << 32));
                 state.generation = generation;
                 state.onPositioned = onPositioned;
                 step(state, event);
@@ -196,14 +217,21 @@ public final class ConsumerRuntime {
         loop.execute(() -> {
             PartitionState state = partitionStates.get(partition);
             if (state != null) {
-                step(state, PartitionFetcherEvent.Pause.INSTANCE);
-                partitionStates.remove(partition);
-                byId.values().remove(state);
-                readFailures.remove(partition);
-                state.isRemoved = true;
+                remove(state);
                 flushStreams();
             }
         });
+    }
+
+    private void remove(PartitionState state) {
+        List<PartitionFetcherEffect> effects = new ArrayList<>();
+        long nowMs = ClientLoop.nowMs();
+        state.reader.on(PartitionFetcherEvent.Pause.INSTANCE, nowMs, effects);
+        effects.forEach(effect -> execute(state, effect, nowMs));
+        partitionStates.remove(state.partition);
+        byId.remove(state.id(), state);
+        readFailures.remove(state.partition);
+        state.isRemoved = true;
     }
 
     /** Returns credit to these brokers for data that the application has consumed. */
@@ -220,6 +248,7 @@ public final class ConsumerRuntime {
         loop.execute(() -> {
             isClosed = true;
             metadata.removeListener(onView);
+            metadata.removeReplacementListener(onReplaced);
             partitionStates.clear();
             byId.clear();
             List.copyOf(streams.values()).forEach(stream -> stream.cancel("the consumer is closed"));
@@ -232,6 +261,16 @@ public final class ConsumerRuntime {
             stream.consumed(bytes);
         } else if (credits.containsKey(broker)) {
             credits.get(broker).consumed(bytes);
+        }
+    }
+
+    private void onReplaced(TopicReplaced event) {
+        if (event.former() != null) {
+            highWatermarks.keySet().removeIf(partition -> partition.topic().equals(event.name()));
+            logStarts.keySet().removeIf(partition -> partition.topic().equals(event.name()));
+        }
+        if (event.successor() != null && !hasNewTopic.getAndSet(true)) {
+            onNewTopic.run();
         }
     }
 
@@ -263,10 +302,11 @@ public final class ConsumerRuntime {
             return;
         }
         if (message.hasLeaderHint()) {
-            metadata.hint(state.topicId, state.partition.partition(), message.getLeaderHint());
+            metadata.hint(state.incarnation.id(), state.partition.partition(), message.getLeaderHint());
         }
         if (message.hasFailure()) {
-            Failure failure = ErrorCodes.read(message.getFailure()).naming(state.topicId, state.partition.topic());
+            Failure failure =
+                    ErrorCodes.read(message.getFailure()).naming(state.incarnation.id(), state.partition.topic());
             step(state, new PartitionFetcherEvent.Refused(message.getNumber(), failure));
             return;
         }
@@ -325,45 +365,36 @@ public final class ConsumerRuntime {
 
     @SuppressWarnings("ReferenceEquality") // A view is compared with itself only: is it another one than seen before?
     private void step(PartitionState state, PartitionFetcherEvent event) {
+        if (state.isRemoved) {
+            return;
+        }
         List<PartitionFetcherEffect> effects = new ArrayList<>();
         long nowMs = ClientLoop.nowMs();
         ClientMetadataSnapshot view = metadata.view();
-        if (state.seenView != view && !view.isEmpty()) {
+        if (state.seenView != view) {
+            if (!state.incarnation.equals(view.incarnationOf(state.partition))) {
+                endIncarnation(state);
+                return;
+            }
             state.seenView = view;
-            updateLeader(state, view, nowMs, effects);
+            byId.put(state.id(), state);
+            ClientMetadataSnapshot.Partition now = view.partition(state.partition);
+            state.reader.on(
+                    new PartitionFetcherEvent.LeaderIs(
+                            now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)),
+                    nowMs,
+                    effects);
         }
         state.reader.on(event, nowMs, effects);
         readFailures.compute(state.partition, (partition, before) -> state.reader.readFailure(nowMs));
         effects.forEach(effect -> execute(state, effect, nowMs));
     }
 
-    private void updateLeader(
-            PartitionState state, ClientMetadataSnapshot view, long nowMs, List<PartitionFetcherEffect> effects) {
-        ClientMetadataSnapshot.Topic topic = view.topics().get(state.partition.topic());
-        boolean isKnown = topic != null
-                && state.partition.partition() < topic.partitions().size();
-        if (!isKnown || (state.topicId != null && !topic.id().equals(state.topicId))) {
-            if (state.topicId != null && !state.isGone) {
-                state.isGone = true;
-                state.reader.on(PartitionFetcherEvent.Pause.INSTANCE, nowMs, effects);
-                report(
-                        state,
-                        new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + state.partition.topic() + "' was deleted"));
-            }
-            return;
-        }
-        if (state.isGone && !state.isRestored) {
-            state.isRestored = true;
-            report(state, FetchedChunk.RESTORED);
-        }
-        state.topicId = topic.id();
-        byId.put(new PartitionId(topic.id(), state.partition.partition()), state);
-        ClientMetadataSnapshot.Partition now = topic.partitions().get(state.partition.partition());
-        state.reader.on(
-                new PartitionFetcherEvent.LeaderIs(
-                        now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)),
-                nowMs,
-                effects);
+    private void endIncarnation(PartitionState state) {
+        // Offsets are looked up by name, so a late answer may be that of another topic.
+        state.onPositioned = offset -> {};
+        remove(state);
+        report(state, new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + state.partition.topic() + "' was deleted"));
     }
 
     private void execute(PartitionState state, PartitionFetcherEffect effect, long nowMs) {
@@ -374,7 +405,7 @@ public final class ConsumerRuntime {
             streams.get(unassign.broker())
                     .next()
                     .addRemove(FetchRemoval.newBuilder()
-                            .setTopicId(WireBytes.topicId(state.topicId))
+                            .setTopicId(WireBytes.topicId(state.incarnation.id()))
                             .setPartition(state.partition.partition()));
             streams.get(unassign.broker()).flush(); // An assignment that follows must not be overtaken by it.
         } else if (effect instanceof PartitionFetcherEffect.LookUp lookUp) {
@@ -409,7 +440,7 @@ public final class ConsumerRuntime {
 
     private FetchPosition position(PartitionState state, PartitionFetcherEffect.Assign assign) {
         return FetchPosition.newBuilder()
-                .setTopicId(WireBytes.topicId(state.topicId))
+                .setTopicId(WireBytes.topicId(state.incarnation.id()))
                 .setPartition(state.partition.partition())
                 .setOffset(assign.offset())
                 .setCurrentLeaderEpoch(assign.leaderEpoch())

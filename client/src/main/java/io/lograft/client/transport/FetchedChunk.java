@@ -22,9 +22,6 @@ public record FetchedChunk(
     /** The consumer had no memory for the next batches of a partition, and has to fetch them again. */
     public static final Failure NO_MEMORY = new Failure(ErrorCode.BUSY, "there is no memory for the next batch");
 
-    /** A partition's deleted topic was restored, so the consumer may fetch again. */
-    public static final Failure RESTORED = new Failure(ErrorCode.NONE, "the topic is back");
-
     public int sizeBytes() {
         return records == null ? 0 : records.capacity();
     }

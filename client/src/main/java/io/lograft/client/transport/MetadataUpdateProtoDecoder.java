@@ -2,6 +2,7 @@ package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.ClientMetadataUpdate;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.OffsetGaps;
 import io.lograft.proto.v1.BrokerDescription;
@@ -31,7 +32,7 @@ final class MetadataUpdateProtoDecoder {
                         .toList(),
                 message.getRemovedBrokersList(),
                 message.getTopicsList().stream()
-                        .map(MetadataUpdateProtoDecoder::topic)
+                        .map(topic -> topic(topic, message.getIndex()))
                         .toList(),
                 List.copyOf(message.getRemovedTopicsList()),
                 Set.copyOf(message.getHiddenTopicMarksList()));
@@ -64,13 +65,13 @@ final class MetadataUpdateProtoDecoder {
                                 && sickness.getStage().equals("excluded")));
     }
 
-    private static ClientMetadataSnapshot.Topic topic(TopicDescription message) {
+    private static ClientMetadataSnapshot.Topic topic(TopicDescription message, long index) {
         List<ClientMetadataSnapshot.Partition> partitions = message.getPartitionsList().stream()
                 .map(MetadataUpdateProtoDecoder::partition)
                 .toList();
         return new ClientMetadataSnapshot.Topic(
                 message.getName(),
-                WireBytes.topicId(message.getTopicId()),
+                new ClientTopicIncarnation(WireBytes.topicId(message.getTopicId()), message.getIncarnation(), index),
                 partitions,
                 Map.copyOf(message.getPartitionsAddedMsMap()));
     }

@@ -1,6 +1,7 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class ProducerPartitionWriter implements ProducerBatchSource {
     private final ProducerRuntime runtime;
     private final TopicPartition partition;
-    private final TopicId topicId;
+    private final ClientTopicIncarnation incarnation;
     private final PartitionAccumulator accumulator;
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private long appendedCount;
@@ -41,10 +42,10 @@ public final class ProducerPartitionWriter implements ProducerBatchSource {
     /** The first failure that blocks a named producer's later records; null if there was none. */
     Failure stoppedBy;
 
-    ProducerPartitionWriter(ProducerRuntime runtime, TopicPartition partition, TopicId topicId) {
+    ProducerPartitionWriter(ProducerRuntime runtime, TopicPartition partition, ClientTopicIncarnation incarnation) {
         this.runtime = runtime;
         this.partition = partition;
-        this.topicId = topicId;
+        this.incarnation = incarnation;
         ProducerRuntimeSettings settings = runtime.settings();
         this.accumulator = new PartitionAccumulator(
                 settings.batchBytes(),
@@ -59,7 +60,11 @@ public final class ProducerPartitionWriter implements ProducerBatchSource {
     }
 
     TopicId topicId() {
-        return topicId;
+        return incarnation.id();
+    }
+
+    ClientTopicIncarnation incarnation() {
+        return incarnation;
     }
 
     /**

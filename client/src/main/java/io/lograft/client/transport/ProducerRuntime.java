@@ -1,6 +1,7 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionSenderEffect;
 import io.lograft.client.core.produce.PartitionSenderEvent;
@@ -15,7 +16,6 @@ import io.lograft.proto.v1.ProduceResult;
 import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,10 +74,10 @@ public final class ProducerRuntime {
     private ProducerIdentity transaction;
 
     /**
-     * The topics deleted during this transaction. Their sequences are lost, so it may not write to them even if they
-     * are restored.
+     * The incarnation of each topic that this transaction has written to. It may not write to a later one, because
+     * sequences would begin again there, and its batches would count as retries.
      */
-    private final Set<TopicId> deletedInTransaction = new HashSet<>();
+    private final Map<TopicId, ClientTopicIncarnation> transactionTopics = new HashMap<>();
 
     /** A pending flush, which completes when each partition has finished this many records. */
     private record Flush(Map<ProducerPartitionWriter, Long> targets, CompletableFuture<Void> done) {}
@@ -121,16 +121,25 @@ public final class ProducerRuntime {
             return null;
         }
         if (present != null
-                && present.isValidFor(known.id())
+                && present.isValidFor(known.incarnation())
                 && present.partitionCount() == known.partitions().size()) {
             return present;
         }
         Failure left = present != null
-                        && !present.isValidFor(known.id())
+                        && !present.isValidFor(known.incarnation())
                         && settings.sender().isNamed()
                 ? endOf(present)
                 : null;
-        return topics.compute(name, (n, old) -> grow(known, old, left));
+        // A thread that has read an older view must not replace the writers of the present incarnation.
+        return topics.compute(
+                name,
+                (n, old) -> old != null && !old.isValidFor(known.incarnation()) && isCurrent(name, old)
+                        ? old
+                        : grow(known, old, left));
+    }
+
+    private boolean isCurrent(String name, ProducerTopicWriters ofTopic) {
+        return ofTopic.isValidFor(metadata.view().incarnationOf(name));
     }
 
     /**
@@ -176,11 +185,11 @@ public final class ProducerRuntime {
     }
 
     private ProducerTopicWriters grow(ClientMetadataSnapshot.Topic topic, ProducerTopicWriters old, Failure left) {
-        boolean isSame = old != null && old.isValidFor(topic.id());
+        boolean isSame = old != null && old.isValidFor(topic.incarnation());
         List<ProducerPartitionWriter> grown = new ArrayList<>(isSame ? old.all() : List.of());
         for (int i = grown.size(); i < topic.partitions().size(); i++) {
             ProducerPartitionWriter lane =
-                    new ProducerPartitionWriter(this, new TopicPartition(topic.name(), i), topic.id());
+                    new ProducerPartitionWriter(this, new TopicPartition(topic.name(), i), topic.incarnation());
             grown.add(lane);
             loop.execute(() -> register(lane));
             if (closedBy != null) {
@@ -188,7 +197,7 @@ public final class ProducerRuntime {
             }
         }
         writerCount.addAndGet(grown.size() - (old == null ? 0 : old.partitionCount()));
-        return new ProducerTopicWriters(topic.id(), grown, isSame ? old.stoppedBy() : left);
+        return new ProducerTopicWriters(topic.incarnation(), grown, isSame ? old.stoppedBy() : left);
     }
 
     private void register(ProducerPartitionWriter lane) {
@@ -290,7 +299,7 @@ public final class ProducerRuntime {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         loop.execute(() -> {
             transaction = identity;
-            deletedInTransaction.clear();
+            transactionTopics.clear();
             stepAll(new PartitionSenderEvent.IdentityGranted(identity));
             begun.complete(null);
         });
@@ -432,7 +441,11 @@ public final class ProducerRuntime {
             lane.seenView = view;
             lane.sender.on(leaderNow(lane, view), nowMs, effects);
         }
-        lane.sender.on(event, nowMs, effects);
+        boolean isRefused = transaction != null
+                && !transactionTopics
+                        .getOrDefault(lane.topicId(), lane.incarnation())
+                        .equals(lane.incarnation());
+        lane.sender.on(isRefused ? new PartitionSenderEvent.Aborted(deleted(lane)) : event, nowMs, effects);
         boolean isSomethingDone = false;
         for (PartitionSenderEffect effect : effects) {
             isSomethingDone |= execute(lane, effect, nowMs);
@@ -444,13 +457,8 @@ public final class ProducerRuntime {
 
     private PartitionSenderEvent leaderNow(ProducerPartitionWriter lane, ClientMetadataSnapshot view) {
         ClientMetadataSnapshot.Topic topic = view.topics().get(lane.partition().topic());
-        if (topic == null || !topic.id().equals(lane.topicId()) || deletedInTransaction.contains(lane.topicId())) {
-            Failure gone = new Failure(
-                    ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
-            topics.computeIfPresent(lane.partition().topic(), (name, present) -> present.afterDeletionAt(lane));
-            if (transaction != null) {
-                deletedInTransaction.add(lane.topicId());
-            }
+        if (topic == null || !topic.incarnation().equals(lane.incarnation())) {
+            Failure gone = deleted(lane);
             lane.close(gone);
             if (writers.remove(lane)) {
                 loop.execute(() -> forgetIfDeleted(lane.partition().topic()));
@@ -464,10 +472,14 @@ public final class ProducerRuntime {
         return new PartitionSenderEvent.LeaderIs(now.leader(), now.leaderEpoch());
     }
 
+    private static Failure deleted(ProducerPartitionWriter lane) {
+        return new Failure(ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
+    }
+
     /** Drops a deleted topic's writers, unless they must tell a named producer's next record that earlier ones failed. */
     private void forgetIfDeleted(String name) {
         ProducerTopicWriters present = topics.get(name);
-        if (present == null || !present.isGone()) {
+        if (present == null || isCurrent(name, present)) {
             return;
         }
         boolean blocksLaterRecords = settings.sender().isNamed() && endOf(present) != null;
@@ -479,6 +491,9 @@ public final class ProducerRuntime {
     /** Carries out an effect; true if it ended a batch. */
     private boolean execute(ProducerPartitionWriter lane, PartitionSenderEffect effect, long nowMs) {
         if (effect instanceof PartitionSenderEffect.Send send) {
+            if (transaction != null) {
+                transactionTopics.putIfAbsent(lane.topicId(), lane.incarnation());
+            }
             stream(send.broker()).add(lane, send.batch(), send.leaderEpoch());
         } else if (effect instanceof PartitionSenderEffect.Acknowledge acknowledge) {
             ProducerBatch batch = acknowledge.batch();

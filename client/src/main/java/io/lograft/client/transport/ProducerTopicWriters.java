@@ -1,8 +1,8 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.model.Failure;
-import io.lograft.model.TopicId;
 import io.lograft.record.Murmur2;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -12,42 +12,26 @@ import java.util.concurrent.ThreadLocalRandom;
  * the hash of the record's key. Keyless records stick to one partition until that partition has received a batch's
  * worth of them, or is idle.
  *
- * <p>Only two fields change: a flag that marks the topic as deleted, and the current partition for keyless records.
- * Threads may race to choose that partition, which is harmless.
+ * <p>Only the current partition for keyless records changes. Threads may race to choose it, which is harmless.
  */
 public final class ProducerTopicWriters {
     private static final long SEQUENCES_TOGETHER = 1_000;
 
-    private final TopicId id;
+    private final ClientTopicIncarnation incarnation;
     private final List<ProducerPartitionWriter> writers;
     private final Failure stoppedBy;
     private volatile int sticky;
-    /** True once the topic's deletion has closed these writers. A restore brings the topic back with the same id. */
-    private volatile boolean isGone;
 
-    ProducerTopicWriters(TopicId id, List<ProducerPartitionWriter> writers, Failure stoppedBy) {
-        this.id = id;
+    ProducerTopicWriters(ClientTopicIncarnation incarnation, List<ProducerPartitionWriter> writers, Failure stoppedBy) {
+        this.incarnation = incarnation;
         this.stoppedBy = stoppedBy;
         this.writers = List.copyOf(writers);
         this.sticky = ThreadLocalRandom.current().nextInt(writers.size());
     }
 
-    /** Returns false if the topic needs new writers, because it was deleted. */
-    boolean isValidFor(TopicId topic) {
-        return id.equals(topic) && !isGone;
-    }
-
-    boolean isGone() {
-        return isGone;
-    }
-
-    /** Marks the topic as deleted, if this writer is one of its own. */
-    ProducerTopicWriters afterDeletionAt(ProducerPartitionWriter lane) {
-        int partition = lane.partition().partition();
-        if (partition < writers.size() && writers.get(partition).equals(lane)) {
-            isGone = true;
-        }
-        return this;
+    /** Returns false if these writers belong to another incarnation, or if the argument is null. */
+    boolean isValidFor(ClientTopicIncarnation topic) {
+        return incarnation.equals(topic);
     }
 
     List<ProducerPartitionWriter> all() {

@@ -82,6 +82,7 @@ public final class FakeCluster implements AutoCloseable {
         final TopicId id;
         final List<FakePartition> partitions = new ArrayList<>();
         Map<String, String> configs = Map.of();
+        int incarnation;
 
         FakeTopic(TopicId id) {
             this.id = id;
@@ -159,6 +160,27 @@ public final class FakeCluster implements AutoCloseable {
         index++;
         brokers.forEach(FakeBroker::pushMetadata);
         topics.put(newName, topic);
+        changed();
+    }
+
+    /**
+     * Deletes a topic, and returns the action that restores it in place of any topic of its name. Like an older broker,
+     * that sends no incarnation.
+     */
+    public synchronized Runnable deleteRestorably(String name) {
+        FakeTopic topic = topics.get(name);
+        deleteTopic(name);
+        return () -> {
+            synchronized (this) {
+                topics.put(name, topic);
+                changed();
+            }
+        };
+    }
+
+    /** Clients see only the outcome of a deletion and a restore. */
+    public synchronized void restoreUnseen(String name) {
+        topics.get(name).incarnation++;
         changed();
     }
 
@@ -322,6 +344,7 @@ public final class FakeCluster implements AutoCloseable {
         TopicDescription.Builder description = TopicDescription.newBuilder()
                 .setName(name)
                 .setTopicId(WireBytes.topicId(topic.id))
+                .setIncarnation(topic.incarnation)
                 .putAllConfigs(topic.configs);
         for (int i = 0; i < topic.partitions.size(); i++) {
             FakePartition partition = topic.partitions.get(i);

@@ -11,6 +11,7 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.RebalanceListener;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
@@ -235,6 +236,11 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         if (!added.isEmpty()) {
             listener.assigned(added);
         }
+    }
+
+    @Override
+    public Optional<TopicId> topicId(TopicPartition partition) {
+        return consumer.topicId(partition);
     }
 
     @Override

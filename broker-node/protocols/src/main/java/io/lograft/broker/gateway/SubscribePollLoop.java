@@ -2,13 +2,16 @@ package io.lograft.broker.gateway;
 
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -34,6 +37,12 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private final ArrayDeque<LogRecord> pending = new ArrayDeque<>();
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> releasing = new HashSet<>();
+
+    /**
+     * The topics of the partitions whose release is overdue. Until it comes, the client's commits are meant for those.
+     */
+    private final Map<TopicPartition, TopicId> unreleased = new HashMap<>();
+
     private SubscribeStreamOffsetCommitter commits;
     private SubscribeStreamReader reader;
     private boolean hasGroup;
@@ -92,13 +101,22 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private void onRequest(SubscribeRequest request) {
         switch (request.getMessageCase()) {
             case CREDIT_BYTES -> addCredit(request.getCreditBytes());
-            case COMMIT -> commits.commit(request.getCommit(), p -> assigned.contains(p) || releasing.contains(p));
+            case COMMIT -> commits.commit(request.getCommit(), this::mayCommit);
             case RELEASE ->
-                request.getRelease()
-                        .getPartitionsList()
-                        .forEach(p -> releasing.remove(SimpleApiRecordConverter.partition(p)));
+                request.getRelease().getPartitionsList().forEach(p -> released(SimpleApiRecordConverter.partition(p)));
             case START, MESSAGE_NOT_SET -> throw new IllegalStateException("was refused when it came: " + request);
         }
+    }
+
+    private boolean mayCommit(TopicPartition partition) {
+        TopicId meant = unreleased.get(partition);
+        return (assigned.contains(partition) || releasing.contains(partition))
+                && (meant == null || reader.topicId(partition).equals(Optional.of(meant)));
+    }
+
+    private void released(TopicPartition partition) {
+        releasing.remove(partition);
+        unreleased.remove(partition);
     }
 
     private void addCredit(long bytes) {
@@ -202,6 +220,8 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
         }
         commits.sendDone();
         if (!releasing.isEmpty() && !session.hasEnded()) {
+            releasing.forEach(
+                    partition -> reader.topicId(partition).ifPresent(id -> unreleased.putIfAbsent(partition, id)));
             sendLost(releasing);
         }
         releasing.clear();

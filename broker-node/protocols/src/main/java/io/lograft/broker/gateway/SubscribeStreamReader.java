@@ -1,11 +1,13 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,6 +47,9 @@ interface SubscribeStreamReader extends AutoCloseable {
     default String membership() {
         return "";
     }
+
+    /** Returns the id of the topic that is read under this partition's name, or empty if it is not assigned. */
+    Optional<TopicId> topicId(TopicPartition partition);
 
     /** Reads nothing more from these partitions until {@link #resume}; records not polled yet come later. */
     void pause(Collection<TopicPartition> partitions);

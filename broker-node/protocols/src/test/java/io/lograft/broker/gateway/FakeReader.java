@@ -3,6 +3,7 @@ package io.lograft.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.LograftException;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
@@ -11,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -35,6 +37,7 @@ final class FakeReader implements SubscribeStreamReader {
     private boolean isWoken;
     private volatile boolean isGivingUp;
     private volatile boolean isOpen;
+    private volatile TopicId topicId = new TopicId(1, 1);
 
     /** A commit whose outcome the test decides. */
     record Commit(Map<TopicPartition, Long> offsets, CompletableFuture<Failure> outcome) {}
@@ -145,6 +148,16 @@ final class FakeReader implements SubscribeStreamReader {
         }
         isWoken = false;
         return () -> NOTHING;
+    }
+
+    /** Another topic has the name of all partitions from now on. */
+    void recreateTopic() {
+        topicId = new TopicId(2, 2);
+    }
+
+    @Override
+    public Optional<TopicId> topicId(TopicPartition partition) {
+        return Optional.of(topicId);
     }
 
     @Override

@@ -167,7 +167,26 @@ final class SubscribePollLoopTest {
     }
 
     @Test
+    void aLateCommitDoesNotCountForAnotherTopicOfTheName() throws InterruptedException {
+        loseAPartitionThatIsNotReleasedInTime();
+        reader.recreateTopic();
+        reader.come(Map.of(FIRST, 0L));
+        next();
+
+        session.onNext(commit(position(FIRST, 150)));
+        assertThat(next().getCommitted(0).hasFailure()).isTrue();
+
+        session.onNext(release(FIRST));
+        session.onNext(commit(position(FIRST, 1)));
+        assertThat(reader.nextCommit().offsets()).isEqualTo(Map.of(FIRST, 1L));
+    }
+
+    @Test
     void aPartitionThatIsNotReleasedInTimeIsLost() throws InterruptedException {
+        loseAPartitionThatIsNotReleasedInTime();
+    }
+
+    private void loseAPartitionThatIsNotReleasedInTime() throws InterruptedException {
         session.onNext(SubscribeRequest.newBuilder()
                 .setStart(SubscribeRequest.Start.newBuilder()
                         .addTopics("t")

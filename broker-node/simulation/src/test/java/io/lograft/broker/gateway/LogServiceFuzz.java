@@ -8,6 +8,7 @@ import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.client.Credentials;
 import io.lograft.client.ProducerRecord;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
@@ -150,6 +151,11 @@ public final class LogServiceFuzz {
         @Override
         public List<LogRecord> poll(long waitMs) {
             return fake.poll(waitMs);
+        }
+
+        @Override
+        public Optional<TopicId> topicId(TopicPartition partition) {
+            return fake.topicId(partition);
         }
 
         @Override

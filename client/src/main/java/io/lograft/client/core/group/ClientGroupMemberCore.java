@@ -1,6 +1,7 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.TopicReplaced;
 import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -94,14 +95,23 @@ public final class ClientGroupMemberCore {
         startPositions.onMetadata(view);
         if (settings.isClassic()) {
             step(new ClientGroupMemberEvent.ViewChanged(view));
-        } else if (subscription != null) {
-            followRenames(view);
         }
         deliver(view);
     }
 
-    private void followRenames(ClientMetadataSnapshot view) {
-        Set<PartitionId> renamed = pendingAssignments.renameBy(view, subscription);
+    /**
+     * Handles a name that stands for another topic now. The coordinator assigns by id, so it sees no change if an
+     * assigned topic has got that name. A classic group assigns by name, and rebalances.
+     */
+    public void topicReplaced(TopicReplaced event) {
+        if (settings.isClassic()
+                || subscription == null
+                || event.successor() == null
+                || !subscription.covers(event.name())) {
+            return;
+        }
+        Set<PartitionId> renamed = pendingAssignments.assignAgainUnder(
+                event.name(), event.successor().id());
         if (!renamed.isEmpty()) {
             port.addStep(new ConsumerAssignmentChange.Lost(renamed));
             commits.withdraw(renamed);

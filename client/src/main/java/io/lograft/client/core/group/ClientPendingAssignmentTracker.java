@@ -1,6 +1,7 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -30,7 +31,8 @@ public final class ClientPendingAssignmentTracker {
      * @param committed null where the group has committed nothing
      * @param fromNowOn where to begin without a commit, if only records written from now on are wanted
      */
-    public record Start(PartitionId id, OffsetCommitEntry committed, SeekTarget fromNowOn) {}
+    public record Start(
+            PartitionId id, ClientTopicIncarnation incarnation, OffsetCommitEntry committed, SeekTarget fromNowOn) {}
 
     /**
      * The start in a partition, once it is fetched: the group's offset, null for none, and the time of the group's
@@ -80,19 +82,13 @@ public final class ClientPendingAssignmentTracker {
     }
 
     /**
-     * Returns the partitions of renamed topics, after marking them as lost and assigning them again. A topic that is
-     * restored under another name keeps its id, so the group may see no change.
+     * Returns the partitions of this topic that the application reads under another name, after marking them as lost
+     * and assigning them again.
      */
-    public Set<PartitionId> renameBy(ClientMetadataSnapshot view, TopicSubscription subscription) {
+    public Set<PartitionId> assignAgainUnder(String name, TopicId topic) {
         Set<PartitionId> renamed = new TreeSet<>();
-        delivered.forEach((partition, name) -> {
-            boolean hasItsName = view.topic(name)
-                    .filter(topic -> topic.id().equals(partition.topic()))
-                    .isPresent();
-            if (!hasItsName
-                    && view.topic(partition.topic())
-                            .filter(topic -> subscription.covers(topic.name()))
-                            .isPresent()) {
+        delivered.forEach((partition, deliveredName) -> {
+            if (partition.topic().equals(topic) && !deliveredName.equals(name)) {
                 renamed.add(partition);
             }
         });
@@ -168,7 +164,11 @@ public final class ClientPendingAssignmentTracker {
                 delivered.put(partition, name);
                 ready.put(
                         new TopicPartition(name, partition.partition()),
-                        new Start(partition, arrival.committed(), beginnings.of(name, partition, arrival.oldestMs())));
+                        new Start(
+                                partition,
+                                topic.get().incarnation(),
+                                arrival.committed(),
+                                beginnings.of(name, partition, arrival.oldestMs())));
             }
         });
         ready.values().forEach(start -> arriving.remove(start.id()));

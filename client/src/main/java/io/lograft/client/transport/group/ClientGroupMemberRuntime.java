@@ -1,6 +1,7 @@
 package io.lograft.client.transport.group;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.TopicReplaced;
 import io.lograft.client.core.group.ClientFetchedGroupOffsets;
 import io.lograft.client.core.group.ClientGroupMemberCore;
 import io.lograft.client.core.group.ClientGroupMemberEffect;
@@ -52,6 +53,7 @@ public final class ClientGroupMemberRuntime {
     private final CoordinatorClient coordinator;
     private final ClientGroupMemberCore member;
     private final Consumer<ClientMetadataSnapshot> onView;
+    private final Consumer<TopicReplaced> onReplaced;
     private final Queue<ConsumerAssignmentChange> steps = new ConcurrentLinkedQueue<>();
     /** When the application's last poll ended. */
     private volatile long idleSinceMs = ClientGroupMemberEvent.Tick.POLLING;
@@ -72,8 +74,10 @@ public final class ClientGroupMemberRuntime {
         this.member = new ClientGroupMemberCore(
                 settings, settings.newMembership(UUID.randomUUID().toString()), new GrpcPort());
         this.onView = member::viewChanged;
+        this.onReplaced = member::topicReplaced;
         loop.execute(() -> {
             session.metadata().onChange(onView);
+            session.metadata().onTopicReplaced(onReplaced);
             member.viewChanged(session.metadata().view());
         });
         session.metadata().start();
@@ -171,6 +175,7 @@ public final class ClientGroupMemberRuntime {
     public void close() {
         loop.execute(() -> {
             session.metadata().removeListener(onView);
+            session.metadata().removeReplacementListener(onReplaced);
             member.close();
         });
     }

@@ -38,7 +38,8 @@ final class LeasedRecordDecoder {
         this.message = message;
         this.partition = partition;
         this.id = QueueWorkerProtoCodec.partition(message.getPartition());
-        this.terms = new QueueLeaseTerms(message.getLeaseMs(), message.getRenewable(), message.getRetentionMs());
+        this.terms = new QueueLeaseTerms(
+                message.getLeaseMs(), message.getRenewable(), message.getRetentionMs(), message.getReceiptSuffix());
         this.memory = memory;
     }
 

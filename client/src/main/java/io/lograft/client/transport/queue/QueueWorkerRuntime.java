@@ -1,6 +1,7 @@
 package io.lograft.client.transport.queue;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.TopicReplaced;
 import io.lograft.client.core.queue.QueueWorkerCore;
 import io.lograft.client.core.queue.QueueWorkerDecision;
 import io.lograft.client.core.queue.QueueWorkerEffect;
@@ -48,6 +49,7 @@ public final class QueueWorkerRuntime {
     private final QueueWorkerWarnings warnings;
     private final Consumer<String> onWarning;
     private final Consumer<ClientMetadataSnapshot> viewListener = this::viewChanged;
+    private final Consumer<TopicReplaced> replacementListener = this::topicReplaced;
     private final Map<TopicId, String> topicNames = new HashMap<>();
     private Map<PartitionId, ClientMetadataSnapshot.Partition> leaders = Map.of();
     private long timerMs = Long.MAX_VALUE;
@@ -88,6 +90,7 @@ public final class QueueWorkerRuntime {
         }
         onLoop(() -> {
             session.metadata().onChange(viewListener);
+            session.metadata().onTopicReplaced(replacementListener);
             viewChanged(session.metadata().view());
             warnIfDue();
         });
@@ -210,7 +213,7 @@ public final class QueueWorkerRuntime {
         stop();
         awaitConfirmations(timeoutMs);
         onLoop(() -> {
-            session.metadata().removeListener(viewListener);
+            stopWatching();
             synchronized (this) {
                 core.abandon(new Failure(ErrorCode.LEASE_LOST, "the worker was closed"), ClientLoop.nowMs());
             }
@@ -247,6 +250,26 @@ public final class QueueWorkerRuntime {
 
     // ---- the client's loop
 
+    private void stopWatching() {
+        session.metadata().removeListener(viewListener);
+        session.metadata().removeReplacementListener(replacementListener);
+    }
+
+    /**
+     * Ends the leases of the former incarnation, which may have the same id. The view that follows assigns the new one.
+     */
+    private void topicReplaced(TopicReplaced event) {
+        if (event.former() != null
+                && event.successor() != null
+                && settings.topics().contains(event.name())) {
+            Map<PartitionId, ClientMetadataSnapshot.Partition> others = new HashMap<>(leaders);
+            others.keySet()
+                    .removeIf(
+                            partition -> partition.topic().equals(event.former().id()));
+            assign(others);
+        }
+    }
+
     private void viewChanged(ClientMetadataSnapshot view) {
         Map<PartitionId, ClientMetadataSnapshot.Partition> now = new HashMap<>();
         Map<TopicPartition, Integer> leadersByName = new HashMap<>();
@@ -264,14 +287,18 @@ public final class QueueWorkerRuntime {
             });
         }
         if (!now.equals(leaders)) {
-            leaders = now;
-            streams.assign(now);
             warnings.assign(leadersByName);
-            synchronized (this) {
-                core.assign(now, ClientLoop.nowMs());
-            }
-            poll();
+            assign(now);
         }
+    }
+
+    private void assign(Map<PartitionId, ClientMetadataSnapshot.Partition> now) {
+        leaders = now;
+        streams.assign(now);
+        synchronized (this) {
+            core.assign(now, ClientLoop.nowMs());
+        }
+        poll();
     }
 
     private void received(int leader, LeaseRecordsResponse response) {
@@ -328,7 +355,7 @@ public final class QueueWorkerRuntime {
             }
         }
         if (!why.code().isRetriable()) {
-            session.metadata().removeListener(viewListener);
+            stopWatching();
             streams.close();
         }
         poll();

@@ -37,7 +37,8 @@ class ClientPendingAssignmentTrackerTest {
         assertThat(arrivals.deliver(view(2), beginnings))
                 .containsOnly(Map.entry(
                         new TopicPartition("orders", 1),
-                        new ClientPendingAssignmentTracker.Start(SECOND, null, SeekTarget.at(LogStartOrEnd.LATEST))));
+                        new ClientPendingAssignmentTracker.Start(
+                                SECOND, view(2).incarnationOf("orders"), null, SeekTarget.at(LogStartOrEnd.LATEST))));
         assertThat(arrivals.beginFetch()).isFalse();
     }
 

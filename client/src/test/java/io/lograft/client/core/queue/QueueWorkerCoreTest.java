@@ -18,7 +18,7 @@ class QueueWorkerCoreTest {
     private static final PartitionId FIRST = new PartitionId(TOPIC, 0);
     private static final PartitionId SECOND = new PartitionId(TOPIC, 1);
     private static final PartitionId THIRD = new PartitionId(TOPIC, 2);
-    private static final QueueLeaseTerms TERMS = new QueueLeaseTerms(3_000, true, -1);
+    private static final QueueLeaseTerms TERMS = new QueueLeaseTerms(3_000, true, -1, "");
     private static final QueueWorkerDecision RETRY =
             new QueueWorkerDecision(QueueWorkerDecision.Kind.RETRY, QueueWorkerDecision.BY_QUEUE, "");
     private static final QueueWorkerCore.ResponseFlags NO_REMARKS = new QueueWorkerCore.ResponseFlags(false, false);

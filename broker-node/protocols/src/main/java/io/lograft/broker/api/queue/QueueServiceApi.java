@@ -17,6 +17,7 @@ import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.AlterQueueResponse;
@@ -97,9 +98,16 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     @Override
     public void settleRecords(SettleRecordsRequest request, StreamObserver<SettleRecordsResponse> client) {
         GrpcUnaryResponder.serve(client, () -> {
+            String member = QueueReceiptSuffix.memberIn(
+                            request.getMember(),
+                            settingsView.state().image(),
+                            QueueServiceCodec.partition(request.getSettlements().getPartition())
+                                    .topic())
+                    .orElseThrow(() -> GrpcErrors.exception(
+                            ErrorCode.LEASE_LOST, "the record's topic was recreated or restored since its delivery"));
             BrokerQueueWorkerSession worker = queues.open(
                     QueueServiceCodec.queue(request.getQueue()),
-                    QueueServiceCodec.member(request.getMember()),
+                    QueueServiceCodec.member(member),
                     QueueWorkerKind.NATIVE,
                     BrokerQueueWorkerSession.Listener.NONE);
             return QueueWorkerStreamHandler.settle(worker, request.getSettlements())

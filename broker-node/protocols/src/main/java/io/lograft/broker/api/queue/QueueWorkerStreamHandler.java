@@ -233,6 +233,8 @@ final class QueueWorkerStreamHandler implements StreamObserver<LeaseRecordsReque
             if (!leased.hasFailure()) {
                 leased.setOrdered(policy.rules().isOrdered())
                         .setRenewable(policy.allowsRenewal())
+                        .setReceiptSuffix(
+                                QueueReceiptSuffix.of(image, part.partition().topic()))
                         .setRetentionMs(retentionsMs.computeIfAbsent(
                                 part.partition().topic(), id -> settingsView.retentionMs(image.topic(id))));
             }
