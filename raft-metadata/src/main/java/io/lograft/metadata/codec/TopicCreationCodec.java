@@ -132,7 +132,8 @@ final class TopicCreationCodec {
                         .map(gaps -> new OffsetGaps(gaps.getBoundsList()))
                         .toList(),
                 stored.getRenamedEpochsList(),
-                stored.getResumedMs());
+                stored.getResumedMs(),
+                stored.getIncarnation());
     }
 
     static List<StoredRecord.Topic.Gaps> offsetGaps(List<OffsetGaps> ofPartitions) {

@@ -81,6 +81,8 @@ public enum Feature {
     SLOW_BROKERS(8, "verdicts on pauses, slow links and a lack of CPU time"),
     /** Includes the mark on the offsets that a mirror commits. */
     MIRROR_HOLDS(8, "mirrors that keep the records which their groups need"),
+    /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
+    TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /**
  * Extra metadata about a topic's history: replicas that it still lacks, when partitions were added, skipped offset
- * ranges, and renames.
+ * ranges, renames and restores.
  *
  * @param wantedReplicaCount the intended replication factor of a topic that was created with fewer replicas because
  *     brokers were down; 0 once the topic has them all
@@ -21,15 +21,18 @@ import java.util.stream.IntStream;
  * @param renamedEpochs for a topic that was restored under another name: each partition's first leader epoch under the
  *     present name. Partitions that were added later are omitted
  * @param resumedMs when the topic last came back with records, by its own restore or its cluster's; 0 if it never has
+ * @param incarnation how often the topic was restored after a deletion, or renamed. It keeps its id then, so clients
+ *     need this number to notice the change
  */
 public record TopicGrowth(
         int wantedReplicaCount,
         SortedMap<Integer, Long> partitionsAddedMs,
         List<OffsetGaps> offsetGaps,
         List<Integer> renamedEpochs,
-        long resumedMs) {
+        long resumedMs,
+        int incarnation) {
     /** The value for a topic that is unchanged since its creation and lacks no replicas. */
-    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of(), 0);
+    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of(), 0, 0);
 
     public TopicGrowth {
         partitionsAddedMs = Collections.unmodifiableSortedMap(new TreeMap<>(partitionsAddedMs));
@@ -38,13 +41,13 @@ public record TopicGrowth(
     }
 
     public TopicGrowth withWantedReplicas(int replicaCount) {
-        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs);
+        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation);
     }
 
     public TopicGrowth withAddition(int firstPartition, long timeMs) {
         SortedMap<Integer, Long> added = new TreeMap<>(partitionsAddedMs);
         added.put(firstPartition, timeMs);
-        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs, resumedMs);
+        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs, resumedMs, incarnation);
     }
 
     public OffsetGaps gapsOf(int partition) {
@@ -58,7 +61,7 @@ public record TopicGrowth(
                 partitionsAddedMs,
                 IntStream.range(0, partitionCount).mapToObj(ofPartition).toList(),
                 renamedEpochs,
-                resumedMs);
+                resumedMs, incarnation);
     }
 
     /** 0 if the partition has always had its topic's present name. */
@@ -68,11 +71,16 @@ public record TopicGrowth(
 
     /** Needs {@link Feature#RENAMED_EPOCHS}. */
     public TopicGrowth withRenamedEpochs(List<Integer> epochs) {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, resumedMs);
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, resumedMs, incarnation);
     }
 
     /** Any time but 0 needs {@link Feature#RESTORE_HOLDS}. */
     public TopicGrowth resumedAt(long timeMs) {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, timeMs);
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, timeMs, incarnation);
+    }
+
+    /** Needs {@link Feature#TOPIC_INCARNATIONS}. */
+    public TopicGrowth inNextIncarnation() {
+        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation + 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
@@ -83,7 +84,9 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
 
     private CompletableFuture<Void> move(Group group, Map<PartitionId, Long> offsets) {
         if (group.isQueue()) {
-            return context.peers().resetQueue(group.name(), offsets);
+            Map<PartitionId, UnfinishedQueueRecords> starts = new LinkedHashMap<>();
+            offsets.forEach((partition, offset) -> starts.put(partition, UnfinishedQueueRecords.allFrom(offset)));
+            return context.peers().resetQueue(group.name(), starts);
         }
         Map<PartitionId, Position> positions = new LinkedHashMap<>();
         offsets.forEach((partition, offset) -> positions.put(partition, new Position(offset, "")));
