@@ -73,6 +73,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the metadata quorum lacks {{ $value }} of its voters"
+      - alert: LograftDeletionsPaused
+        expr: max by (job) (lograft_deletions_paused) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "retention and other deletions are paused, so the disks fill"
       - alert: LograftHealingBlocked
         expr: max by (job) (lograft_healing_blocked_partitions) > 0
         for: 5m

@@ -16,6 +16,7 @@ tests:
       - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_broker_is_sick{job="lograft",broker_id="3"}', values: 0 1+0x10 0}
       - {series: 'lograft_missing_voters{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_deletions_paused{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_healing_blocked_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_unreachable_leaders{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="a"}', values: 2592000 2591999+0x10 2592000}
@@ -78,6 +79,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="LograftUnderReplicated"}', value: 1}
           - {labels: '{alertname="LograftGroupBehind"}', value: 1}
+          - {labels: '{alertname="LograftDeletionsPaused"}', value: 1}
       - {expr: ALERTS, eval_time: 0m, exp_samples: []}
       - {expr: ALERTS, eval_time: 12m, exp_samples: []}
   # The alerts on rates. Each has a series that stays below its threshold, in the job "calm".

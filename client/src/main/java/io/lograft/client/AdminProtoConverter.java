@@ -139,7 +139,8 @@ final class AdminProtoConverter {
                         cluster.getWantedVoterCount(),
                         List.copyOf(cluster.getMissingVotersList()),
                         List.copyOf(cluster.getUnreachableLeadersList()),
-                        cluster.getAwaitsResume()));
+                        cluster.getAwaitsResume(),
+                        cluster.getDeletionsPaused()));
     }
 
     private static ClusterDescription.Broker broker(BrokerDescription broker) {

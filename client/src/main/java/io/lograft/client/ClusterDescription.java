@@ -126,12 +126,23 @@ public record ClusterDescription(
      * @param unreachableLeaders ids of the brokers that lead partitions and have no Kafka address of their own, in a
      *     cluster that serves Kafka's protocol
      * @param awaitsResume the metadata were restored, and partitions wait for {@code lograft metadata resume}
+     * @param deletionsPaused the cluster deletes nothing by itself, until {@link Operations#resumeDeletions}
      */
     public record Gaps(
             int wantedVoterCount,
             List<Integer> missingVoters,
             List<Integer> unreachableLeaders,
-            boolean awaitsResume) {}
+            boolean awaitsResume,
+            boolean deletionsPaused) {
+        /** Creates the problems of a cluster whose deletions are not paused. */
+        public Gaps(
+                int wantedVoterCount,
+                List<Integer> missingVoters,
+                List<Integer> unreachableLeaders,
+                boolean awaitsResume) {
+            this(wantedVoterCount, missingVoters, unreachableLeaders, awaitsResume, false);
+        }
+    }
 
     /**
      * A broker.

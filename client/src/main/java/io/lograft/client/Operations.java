@@ -343,6 +343,14 @@ public final class Operations {
                 .getMetadataVersion();
     }
 
+    /**
+     * Lets retention, compaction and all other deletions run again, which a restore of the metadata has paused. They
+     * apply the present settings at once. Does nothing if they are not paused.
+     */
+    public void resumeDeletions() {
+        alterBrokers(Map.of(), List.of("deletions.paused"));
+    }
+
     /** Returns a metadata backup for {@code lograft metadata restore}. Needs one running broker, and no controller. */
     public byte[] saveMetadata() {
         return calls.callAndWait(

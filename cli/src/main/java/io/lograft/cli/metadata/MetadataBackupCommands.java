@@ -180,14 +180,17 @@ final class MetadataBackupCommands {
                     + since
                     + "; the access_changed lines in the audit logs of all brokers list them");
         }
-        steps.add("set every retention again that you have lengthened since " + since + ", or records are deleted");
         steps.add("lograft metadata resume");
-        steps.add("lograft topic restore NAME, for each deleted topic that you had restored since then");
         steps.add("lograft metadata add-voter ID, for two others");
         // Also with a registry in the metadata, because moved replicas are not adopted before metadata version 7.
         steps.add("before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
                 + " --from-logs LOG_DIR/unclaimed/N");
-        List<String> lines = new ArrayList<>(List.of("broker " + founded.brokerId() + " is the only voter now. Next:"));
+        steps.add("repeat the other changes since " + since
+                + ", above all longer retentions, cleanup policies and \"topic restore\"");
+        steps.add("lograft metadata resume-deletions");
+        List<String> lines = new ArrayList<>(List.of(
+                "retention and all other deletions are paused until the last step",
+                "broker " + founded.brokerId() + " is the only voter now. Next:"));
         for (int at = 0; at < steps.size(); at++) {
             lines.add("  " + (at + 1) + ". " + steps.get(at));
         }
@@ -270,6 +273,11 @@ final class MetadataBackupCommands {
                                     elected, left.stream().map(Object::toString).toList()),
                             Amount.past(elected, "leader") + " elected")
                     .then(() -> {
+                        if (admin.describeCluster().gaps().deletionsPaused()) {
+                            context.err()
+                                    .println("note: deletions stay paused until you run: lograft metadata"
+                                            + " resume-deletions");
+                        }
                         if (!left.isEmpty()) {
                             throw new CliFailure(
                                     "NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
@@ -293,6 +301,27 @@ final class MetadataBackupCommands {
                     .filter(topic -> topic.partitions().stream().anyMatch(TopicDescription.Partition::isOffline))
                     .forEach(topic -> names.add(topic.name()));
             return names;
+        }
+    }
+
+    /** {@code metadata resume-deletions}. */
+    @Command(
+            name = "resume-deletions",
+            description = {
+                "After restore or recover: let retention, compaction and all other deletions run again.",
+                "They apply the present settings at once, so repeat the changes since the backup first."
+            },
+            footer = {"", "Example:", "  lograft metadata resume-deletions"})
+    static final class ResumeDeletions extends ConnectedCommand {
+        @Override
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
+            boolean wasPaused = cluster.admin().describeCluster().gaps().deletionsPaused();
+            // The broker that has answered may be behind, so the controller is asked in any case.
+            cluster.admin().operations().resumeDeletions();
+            record Resumed(boolean wasPaused) {}
+            return CliCommandResult.of(
+                    new Resumed(wasPaused),
+                    wasPaused ? "retention and all other deletions run again" : "deletions were not paused");
         }
     }
 }

@@ -26,7 +26,8 @@ import picocli.CommandLine.Command;
             MetadataBackupCommands.Save.class,
             MetadataBackupCommands.Restore.class,
             MetadataBackupCommands.Recover.class,
-            MetadataBackupCommands.Resume.class
+            MetadataBackupCommands.Resume.class,
+            MetadataBackupCommands.ResumeDeletions.class
         })
 public final class MetadataQuorumCommand extends ParentOnlyCommand {
 

@@ -38,12 +38,14 @@ class MetadataBackupCommandsTest {
                 .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");
         assertThat(String.join("\n", MetadataBackupCommands.nextSteps(founded)))
                 .containsSubsequence(
+                        "deletions are paused",
                         "3. repeat",
                         "2026-01-02T03:04:05Z",
                         "access_changed",
-                        "4. set every retention",
-                        "5. lograft metadata resume",
-                        "6. lograft topic restore");
+                        "4. lograft metadata resume",
+                        "longer retentions",
+                        "topic restore",
+                        "8. lograft metadata resume-deletions");
     }
 
     @Test
@@ -53,7 +55,7 @@ class MetadataBackupCommandsTest {
 
         assertThat(MetadataBackupCommands.registryWarning(founded).orElseThrow())
                 .contains("their ids are given again");
-        assertThat(MetadataBackupCommands.nextSteps(founded).getLast())
+        assertThat(MetadataBackupCommands.nextSteps(founded).toString())
                 .contains("before you start producers", "lograft schema import --from-logs");
     }
 }

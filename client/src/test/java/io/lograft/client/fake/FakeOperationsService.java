@@ -2,6 +2,8 @@ package io.lograft.client.fake;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.lograft.proto.v1.AlterBrokerSettingsRequest;
+import io.lograft.proto.v1.AlterBrokerSettingsResponse;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
@@ -44,6 +46,12 @@ final class FakeOperationsService extends OperationsServiceGrpc.OperationsServic
                                 .setValue("/plätze")
                                 .setSource("--set"))
                         .build());
+    }
+
+    @Override
+    public void alterBrokerSettings(
+            AlterBrokerSettingsRequest request, StreamObserver<AlterBrokerSettingsResponse> client) {
+        answer(client, AlterBrokerSettingsResponse.getDefaultInstance());
     }
 
     @Override

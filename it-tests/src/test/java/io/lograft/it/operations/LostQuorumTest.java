@@ -47,7 +47,8 @@ class LostQuorumTest {
     @BeforeAll
     void start(@TempDir Path root) throws IOException {
         directory = root;
-        brokers.startSome(List.of(1, 2, 3), directory, "offsets.topic.num.partitions=1");
+        brokers.startSome(
+                List.of(1, 2, 3), directory, "offsets.topic.num.partitions=1", "log.retention.check.interval.ms=100");
     }
 
     @AfterAll
@@ -64,7 +65,13 @@ class LostQuorumTest {
         operator.runs("group reset-offsets billing --topic orders:1 --to-offset 4");
         operator.runs("topic create moved -p 3 -r 1");
         write("moved", 0, 5);
+        operator.runs("topic create lengthened -p 3 -r 3 -c retention.bytes=1 -c segment.bytes=1024");
+        operator.runs("topic create short -p 3 -r 3 -c retention.bytes=1 -c segment.bytes=1024");
         operator.runs("metadata save", backup);
+        for (String topic : List.of("lengthened", "short")) {
+            operator.runs("topic alter " + topic + " -c retention.bytes=-1");
+            write(topic, 0, 60);
+        }
 
         // The backup takes broker 1 for in sync, and knows nothing of the move, the last topic and the fourth broker.
         brokers.restart(List.of(4));
@@ -79,13 +86,24 @@ class LostQuorumTest {
         brokers.kill(List.of(2, 3, 4));
         loseMetadata(1, 2, 3);
 
-        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 3 topics", "nothing was changed");
+        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 5 topics", "nothing was changed");
         assertThat(brokers.metadataDirectory(1)).doesNotExist();
-        onBroker(1, "metadata restore --execute " + backup).orFail();
+        assertThat(onBroker(1, "metadata restore --execute " + backup).orFail())
+                .contains("deletions are paused", "lograft metadata resume-deletions");
         brokers.restart(List.of(1));
         assertThat(operator.tries("metadata resume").err()).contains("UNSAFE_CHANGE", "broker 2,3");
         brokers.restart(List.of(2, 3, 4));
         resumeWithVoters(2, 3);
+        brokers.stop(List.of(1));
+        brokers.restart(List.of(1));
+        assertHas("short", 60);
+        operator.runs("topic alter lengthened -c retention.bytes=-1");
+        resumeDeletions();
+        Eventually.holds(
+                Operator.WAIT,
+                "the outdated retention applies",
+                () -> read("short").size() < 60);
+        assertHas("lengthened", 60);
         write("orders", 60, 90);
         assertHas("orders", 90);
         assertHas("moved", 10);
@@ -103,6 +121,7 @@ class LostQuorumTest {
         brokers.restart(List.of(1, 2, 3));
         operator.runs("broker forget 4");
         resumeWithVoters(1, 2);
+        resumeDeletions();
         brokers.kill(List.of(3));
         write("orders", 90, 120);
         assertHas("orders", 120);
@@ -142,6 +161,11 @@ class LostQuorumTest {
         operator.runs("metadata add-voter " + first);
         operator.sees("cluster health", "2 of 3 voters.*: broker " + second + " does not vote");
         operator.runs("metadata add-voter " + second);
+    }
+
+    private void resumeDeletions() {
+        assertThat(operator.tries("cluster health").err()).contains("lograft metadata resume-deletions");
+        assertThat(operator.runs("metadata resume-deletions")).contains("run again");
         operator.awaitsHealth();
     }
 
@@ -175,10 +199,15 @@ class LostQuorumTest {
     }
 
     private void assertHas(String topic, int count) {
-        assertThat(operator.runs("consume --from-beginning --until-end", topic)
-                        .lines()
-                        .map(Integer::valueOf))
+        assertThat(read(topic))
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, count).boxed().toList());
+    }
+
+    private List<Integer> read(String topic) {
+        return operator.runs("consume --from-beginning --until-end", topic)
+                .lines()
+                .map(Integer::valueOf)
+                .toList();
     }
 }

@@ -122,6 +122,7 @@ class PlantedTroublesTest {
                         "UserCertificateExpiring",
                         "ClientThrottled",
                         "CompactionBehind",
+                        "DeletionsPaused",
                         "LeaderUnreachable",
                         "MirrorBehind",
                         "MirrorFailed",

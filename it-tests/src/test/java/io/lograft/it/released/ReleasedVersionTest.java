@@ -130,6 +130,7 @@ class ReleasedVersionTest {
         operator.runs("metadata restore --execute", arguments.toArray(String[]::new));
         broker.restart(List.of(1));
         operator.runs("metadata resume");
+        assertThat(operator.runs("metadata resume-deletions")).contains("run again");
         operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
 
         assertThat(program(release, release.classPath(), "Released", "check", broker.address(1)))

@@ -74,6 +74,8 @@ public enum Feature {
 
     TRIMMED_OBJECTS(8, "retention within remote objects"),
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
+    /** A restore of the metadata sets it at any version, because older brokers store a setting that they do not know. */
+    PAUSED_DELETIONS(8, "setting `deletions.paused` yourself"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");

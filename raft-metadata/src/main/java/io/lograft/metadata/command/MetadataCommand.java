@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -311,6 +312,9 @@ public sealed interface MetadataCommand {
             }
             if (TopicPolicySettingTable.has(key)) {
                 return Feature.TOPIC_POLICIES;
+            }
+            if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
+                return Feature.PAUSED_DELETIONS;
             }
             if (BalanceSettingTable.has(key)) {
                 return Feature.HEALING;

@@ -11,6 +11,7 @@ import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
@@ -119,6 +120,11 @@ public final class DynamicSettings {
                     ErrorCode.UNKNOWN_BROKER,
                     "no broker has registered as " + TopicNameAndConfigValidator.abbreviate(owner.name())));
         }
+        String pause = RetentionSettingTable.DELETIONS_PAUSED.key();
+        if (owner.kind() == SettingsOwner.Kind.BROKER && command.set().containsKey(pause)) {
+            return Optional.of(MetadataCommandReply.refused(
+                    ErrorCode.INVALID_CONFIG, pause + " can only be changed for all brokers"));
+        }
         return command.set().entrySet().stream()
                 .map(setting -> check(owner.kind(), setting.getKey(), setting.getValue(), image.metadataVersion()))
                 .flatMap(Optional::stream)
@@ -164,6 +170,9 @@ public final class DynamicSettings {
         }
         if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key())) {
             return Optional.of(Feature.DEAD_LETTER_PRINCIPAL);
+        }
+        if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
+            return Optional.of(Feature.PAUSED_DELETIONS);
         }
         return BalanceSettingTable.has(key) ? Optional.of(Feature.HEALING) : Optional.empty();
     }

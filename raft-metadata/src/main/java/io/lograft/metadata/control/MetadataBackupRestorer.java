@@ -1,16 +1,21 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerDirectories;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
@@ -20,6 +25,8 @@ import java.util.stream.LongStream;
  * <p>Each log directory stores its broker's last epoch, which after the jump is older than that in the metadata. So the
  * broker treats its logs as out of date, reports the end of each log, and leaves the ISRs. Partitions have no leader
  * until an operator's unclean election picks the replica with the longest log.
+ *
+ * <p>The backup's settings and topics may be out of date too, so deletions are paused until an operator resumes them.
  */
 public final class MetadataBackupRestorer {
     /** The start of 2020. Seconds since then fit into an epoch until 2088. */
@@ -55,7 +62,21 @@ public final class MetadataBackupRestorer {
                             records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
         old.remote().deletedTopics().values().forEach(deleted -> records.add(deleted.undated(seconds)));
+        records.addAll(pauseOfDeletions(old));
         return old.apply(index, records);
+    }
+
+    /**
+     * The pause is a dynamic setting, so it needs no newer metadata version than those do. Voters of earlier builds
+     * store it and apply its removal like all others, without knowing the key.
+     */
+    private static List<MetadataRecord> pauseOfDeletions(ClusterImage old) {
+        SortedMap<String, String> settings = new TreeMap<>(old.settings(SettingsOwner.ALL_BROKERS));
+        settings.put(RetentionSettingTable.DELETIONS_PAUSED.key(), "true");
+        MetadataRecord pause = new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
+        return old.supports(Feature.DYNAMIC_SETTINGS)
+                ? List.of(pause)
+                : List.of(new MetadataRecord.ClusterRecord(old.clusterId(), Feature.DYNAMIC_SETTINGS.version()), pause);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
@@ -161,6 +162,12 @@ public final class ClusterImage {
     /** The run-time settings of brokers or of a group; empty for none. */
     public SortedMap<String, String> settings(SettingsOwner owner) {
         return settings.getOrDefault(owner, Collections.emptySortedMap());
+    }
+
+    /** Returns true while the cluster may delete only what a user asks for, as after a restore of the metadata. */
+    public boolean areDeletionsPaused() {
+        return Boolean.parseBoolean(
+                settings(SettingsOwner.ALL_BROKERS).get(RetentionSettingTable.DELETIONS_PAUSED.key()));
     }
 
     /** The rack that a broker has named; empty for none. */

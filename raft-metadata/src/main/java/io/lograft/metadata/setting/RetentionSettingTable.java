@@ -7,6 +7,7 @@ import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
+import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import java.time.Duration;
@@ -53,6 +54,14 @@ public final class RetentionSettingTable {
                     "log.retention.check.interval.ms", millis(1, Long.MAX_VALUE).adjustedTo(100, DAY_MS))
             .byDefault(300_000)
             .described("How often leaders look for segments to delete.");
+
+    public static final Setting<Boolean> DELETIONS_PAUSED = ROWS.broker("deletions.paused", flag())
+            .byDefault(false)
+            .changes(ONLY_AT_RUN_TIME)
+            .described(
+                    "If true, the cluster deletes nothing by itself: retention, compaction, the expiry of offsets and"
+                            + " the clean-up of remote storage wait. It applies to all brokers. A restore of the metadata sets"
+                            + " it, and lograft metadata resume-deletions removes it.");
 
     public static final Setting<Boolean> CLEANER_ENABLED = ROWS.broker("log.cleaner.enable", flag())
             .byDefault(true)

@@ -9,6 +9,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataWorld;
@@ -24,6 +25,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +110,20 @@ class MetadataBackupTest {
         assertThat(image.hostedPartition(single).orElseThrow().replicaIds()).containsExactly(present.id());
         assertThat(image.hostedPartition(single).orElseThrow().isLedBy(present.id()))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 7, MetadataVersion.LATEST})
+    void aBackupOfAnyVersionIsRestoredWithAPauseOfDeletionsThatItsVersionCanEnd(int version) {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(version));
+        ClusterImage restored = MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L);
+        MetadataCommand resume = new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(List.of("deletions.paused")), false);
+
+        assertThat(world.image().areDeletionsPaused()).isFalse();
+        assertThat(restored.areDeletionsPaused()).isTrue();
+        assertThat(restored.metadataVersion()).isEqualTo(Math.max(version, resume.neededVersion()));
+        assertThat(after(restored, resume).areDeletionsPaused()).isFalse();
     }
 
     @Test

@@ -87,6 +87,7 @@ record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession se
         metrics.register(Metric.VERSION, BrokerNode.version(), () -> 1);
         metrics.register(Metric.METADATA_VERSION, () -> session.image().metadataVersion());
         metrics.register(Metric.BROKERS_NOT_LIVE, () -> session.image().missedBrokerCount());
+        metrics.register(Metric.DELETIONS_PAUSED, () -> session.image().areDeletionsPaused() ? 1 : 0);
         metrics.register(Metric.METADATA_INDEX, () -> session.image().index());
         metrics.register(
                 Metric.IS_CONTROLLER,

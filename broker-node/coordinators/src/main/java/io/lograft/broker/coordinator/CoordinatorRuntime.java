@@ -112,14 +112,16 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     }
 
     /**
-     * Returns true if these metadata records change the topics, their partition counts, their ACLs or the metadata
-     * version.
+     * Returns true if these metadata records change the topics, their partition counts, their ACLs, the metadata
+     * version or the pause of deletions.
      */
     public static boolean concernsTopics(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             boolean concerns = switch (record) {
                 case MetadataRecord.ClusterRecord version -> true;
                 case MetadataRecord.TopicRecord topic -> true;
+                case MetadataRecord.SettingsRecord _, MetadataRecord.RemoveSettingsRecord _ ->
+                    before.areDeletionsPaused() != now.areDeletionsPaused();
                 case MetadataRecord.AccessRecord access -> true;
                 case MetadataRecord.RemoveAccessRecord removed -> true;
                 case MetadataRecord.RemoveTopicRecord removed -> true;

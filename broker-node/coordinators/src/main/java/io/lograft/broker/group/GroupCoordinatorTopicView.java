@@ -22,6 +22,11 @@ public interface GroupCoordinatorTopicView {
         return true;
     }
 
+    /** Returns true while no offset or group may expire. */
+    default boolean areDeletionsPaused() {
+        return false;
+    }
+
     Optional<Topic> find(String name);
 
     /** Returns true if a topic has this id, and false if the topic was deleted, or recreated under another id. */
@@ -32,7 +37,7 @@ public interface GroupCoordinatorTopicView {
 
     /**
      * Where a restore will cut the partition of a deleted topic, which is {@code Long.MAX_VALUE} if it keeps all records.
-     * Empty for any other partition.
+     * While deletions are paused, that includes a topic which the metadata do not know. Empty for any other partition.
      */
     default OptionalLong restorableEnd(PartitionId partition) {
         return OptionalLong.empty();

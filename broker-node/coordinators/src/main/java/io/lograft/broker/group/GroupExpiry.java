@@ -77,7 +77,7 @@ final class GroupExpiry {
     void tick(GroupShard.Clocks now, GroupContext context) {
         if (dueMs <= now.nowMs()) {
             dueMs = now.nowMs() + EXPIRY_EVERY_MS;
-            if (now.isWallSound()) {
+            if (now.isWallSound() && !context.topics().areDeletionsPaused()) {
                 expire(context);
             }
         }

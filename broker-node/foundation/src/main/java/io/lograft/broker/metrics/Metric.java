@@ -40,6 +40,11 @@ public enum Metric {
             Type.GAUGE,
             "lograft_missing_voters",
             "Voters that the metadata quorum lacks, compared with metadata.voters."),
+    DELETIONS_PAUSED(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_deletions_paused",
+            "1 while retention and other deletions are paused, as after a restore of the metadata."),
     POLICY_VIOLATIONS(
             Section.CLUSTER,
             Type.GAUGE,

@@ -85,6 +85,10 @@ public final class ClusterHealthDescriber {
                 names.underReplicated(),
                 age.apply(Problem.UNDER_REPLICATED),
                 findings);
+        if (cluster.gaps().deletionsPaused()) {
+            findings.add("retention and other deletions are paused, so the disks fill (check the topics and their"
+                    + " settings, then run \"lograft metadata resume-deletions\")");
+        }
         return findings;
     }
 

@@ -170,6 +170,14 @@ class ClusterHealthDescriberTest {
     }
 
     @Test
+    void pausedDeletionsAskForAResume() {
+        assertThat(troubles(List.of(1), 0, new Gaps(1, List.of(), List.of(), false, true)))
+                .singleElement()
+                .asString()
+                .contains("the disks fill", "lograft metadata resume-deletions");
+    }
+
+    @Test
     void aVoterWithANewDirectoryIsToBeReplaced() {
         QuorumDescription.Voter empty =
                 new QuorumDescription.Voter(2, "b:7401", 9, 0, 9_000, false, "0123456789ab", true);

@@ -37,7 +37,7 @@ final class CompactionProgressTracker {
     }
 
     Optional<CompactionPolicy.Plan> plan(List<SegmentView> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
-        if (!cleanup.compacts()) {
+        if (!cleanup.compacts() || cleanup.isPaused()) {
             return Optional.empty();
         }
         List<CompactionSegmentInfo> shapes =

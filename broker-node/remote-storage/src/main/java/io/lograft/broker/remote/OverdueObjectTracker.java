@@ -25,7 +25,7 @@ final class OverdueObjectTracker {
 
     /** Discards what was found under another retention time. */
     void configure(CleanupConfig cleanup) {
-        long newMs = cleanup.deletes() ? cleanup.retention().ms() : -1;
+        long newMs = cleanup.expiresRecords() ? cleanup.retention().ms() : -1;
         if (newMs != retentionMs) {
             retentionMs = newMs;
             reset();

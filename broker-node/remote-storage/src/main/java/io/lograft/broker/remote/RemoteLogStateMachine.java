@@ -100,14 +100,16 @@ public final class RemoteLogStateMachine {
             RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits, overdueObjects.expiredBelow());
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
+            boolean mayDelete = !tick.log().cleanup().isPaused();
             if (inFlight instanceof InFlight.Nothing) {
                 settle(nowMs);
-                collector.deletion(nowMs).or(() -> advance(policy, nowMs)).ifPresent(effect -> {
+                Optional<RemoteLogEffect> deletion = mayDelete ? collector.deletion(nowMs) : Optional.empty();
+                deletion.or(() -> advance(policy, nowMs)).ifPresent(effect -> {
                     inFlight = new InFlight.Awaiting(effect);
                     effects.add(effect);
                 });
             }
-            if (!needsManifest() && !(phase instanceof ManifestLost)) {
+            if (mayDelete && !needsManifest() && !(phase instanceof ManifestLost)) {
                 sweeper.begin(pointer, entries(), nowMs).ifPresent(effects::add);
             }
         } else if (event instanceof RemoteLogEvent.SweepResult result) {

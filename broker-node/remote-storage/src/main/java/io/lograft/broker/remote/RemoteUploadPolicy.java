@@ -146,7 +146,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
     }
 
     private long retainedFrom(List<SegmentRetentionInfo> objects, long end, long heldFrom) {
-        if (!log().cleanup().deletes()) {
+        if (!log().cleanup().expiresRecords()) {
             return 0;
         }
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(tick.wallMs()) : OptionalLong.empty();

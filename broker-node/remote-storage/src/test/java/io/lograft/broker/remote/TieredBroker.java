@@ -71,6 +71,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -348,6 +349,16 @@ public final class TieredBroker implements Clock {
         return submit(new MetadataCommand.AlterTopic("orders", parse(settings), new TreeSet<>(), false));
     }
 
+    public void pauseDeletions() {
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, parse("deletions.paused=true"), new TreeSet<>(), false));
+    }
+
+    public void resumeDeletions() {
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, parse(), new TreeSet<>(List.of("deletions.paused")), false));
+    }
+
     private static SortedMap<String, String> parse(String... settings) {
         SortedMap<String, String> parsed = new TreeMap<>();
         for (String setting : settings) {
@@ -450,10 +461,11 @@ public final class TieredBroker implements Clock {
     public void apply(List<MetadataRecord> records) {
         image = image.apply(image.index() + 1, records);
         image.hostedTopic(ORDERS.topic()).ifPresent(topic -> {
+            CleanupConfig policy = image.areDeletionsPaused() ? cleanup.paused() : cleanup;
             DesiredReplicaState spec = new DesiredReplicaState(
                     ORDERS,
                     new TopicPartition("orders", 0),
-                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(cleanup),
+                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(policy),
                     ProduceRules.of(1 << 20)
                             .withWriteBan(image.mirrors()
                                     .readOnlyLink(topic.id())
@@ -470,7 +482,8 @@ public final class TieredBroker implements Clock {
                             -1),
                     DesiredReplicaState.Joining.NONE,
                     false,
-                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()), pointer()),
+                    RemoteLogConfigAndRange.of(
+                            TopicTieredStorageConfig.of(topic.configs()).under(policy), pointer()),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });

@@ -69,6 +69,10 @@ final class DesiredReplicaStateFactory {
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
         LogConfig log = logConfig(defaults.log(), settings, topic.internalTopic());
+        // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
+        if (image.areDeletionsPaused() && !topic.internal()) {
+            log = log.withCleanup(log.cleanup().paused());
+        }
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
@@ -81,7 +85,7 @@ final class DesiredReplicaStateFactory {
                 joining(partition),
                 topic.internal(),
                 RemoteLogConfigAndRange.of(
-                        defaults.tier().with(settings),
+                        defaults.tier().with(settings).under(log.cleanup()),
                         image.remote().log(new PartitionId(topic.id(), partition.partition()))),
                 topic.growth().gapsOf(partition.partition()));
     }

@@ -94,7 +94,9 @@ final class SetAsideLogCleaner {
         isTickDue = !logs.isEmpty() && !isStopped;
         if (isTickDue) {
             loop.schedule(TICK_MS, this::tick);
-            List.copyOf(reviews.keySet()).forEach(this::review);
+            if (!controller.image().areDeletionsPaused()) {
+                List.copyOf(reviews.keySet()).forEach(this::review);
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -65,9 +66,8 @@ class ReplicaMetadataApplierTest {
                 new TopicId(id, id), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, isInternal, false));
     }
 
-    @Test
-    void settingsOfAllBrokersReachReplicasThatRun() {
-        submit(new MetadataCommand.FormCluster("cluster", 2));
+    private void start(int metadataVersion) {
+        submit(new MetadataCommand.FormCluster("cluster", metadataVersion));
         submit(new MetadataCommand.RegisterBroker(
                 SELF, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         long epoch = image.brokers().get(SELF).epoch();
@@ -76,11 +76,37 @@ class ReplicaMetadataApplierTest {
         createTopic(1, "orders", false);
         createTopic(2, "__consumer_offsets", true);
         configured.clear();
+    }
+
+    @Test
+    void settingsOfAllBrokersReachReplicasThatRun() {
+        start(2);
 
         submit(new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("log.retention.ms", "77")), new TreeSet<>(), false));
         assertThat(configured).as("the groups' topic is left alone").hasSize(1);
         assertThat(configured.getFirst().name().topic()).isEqualTo("orders");
         assertThat(configured.getFirst().log().cleanup().retention().ms()).isEqualTo(77);
+    }
+
+    @Test
+    void aPauseOfDeletionsReachesAllButInternalTopicsAndKeepsTheirObjects() {
+        start(MetadataVersion.LATEST);
+        submit(new MetadataCommand.AlterTopic(
+                "orders", new TreeMap<>(Map.of("remote.log.delete.on.disable", "true")), new TreeSet<>(), false));
+        configured.clear();
+
+        for (String isPaused : List.of("true", "false")) {
+            submit(new MetadataCommand.AlterSettings(
+                    SettingsOwner.ALL_BROKERS,
+                    new TreeMap<>(Map.of("deletions.paused", isPaused)),
+                    new TreeSet<>(),
+                    false));
+        }
+
+        assertThat(configured)
+                .map(spec -> spec.name().topic() + " " + spec.log().cleanup().isPaused() + " "
+                        + spec.remote().config().mode())
+                .containsExactly("orders true KEEP", "orders false DISCARD");
     }
 }

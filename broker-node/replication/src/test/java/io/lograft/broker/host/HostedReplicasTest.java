@@ -31,6 +31,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -380,6 +381,25 @@ final class HostedReplicasTest {
         peersLack(2);
         broker.pass(REVIEW_BACKOFF_MS);
 
+        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, MetadataVersion.LATEST})
+    void aRemovedReplicaStaysWhileDeletionsArePaused(int metadataVersion) throws IOException {
+        createInMetadata(OLD, metadataVersion);
+        placeInMetadata(List.of(2), List.of(2));
+        broker.image = broker.image.apply(
+                broker.image.index() + 1,
+                List.of(new MetadataRecord.SettingsRecord(
+                        SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("deletions.paused", "true")))));
+        broker.remove(OLD);
+        broker.pass(REVIEW_BACKOFF_MS);
+        assertThat(files.list("")).contains(REMOVED);
+
+        broker.image = broker.image.apply(
+                broker.image.index() + 1, List.of(new MetadataRecord.RemoveSettingsRecord(SettingsOwner.ALL_BROKERS)));
+        broker.pass(REVIEW_MS);
         assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
     }
 

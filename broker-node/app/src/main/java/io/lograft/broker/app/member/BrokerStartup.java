@@ -178,7 +178,7 @@ final class BrokerStartup implements MetadataImageListener {
                     boolean wasNeverUnfenced = image.broker(self)
                             .filter(own -> own.lastUnfencedEpoch() >= 0)
                             .isEmpty();
-                    if (hasLostData || wasNeverUnfenced) {
+                    if (hasLostData || wasNeverUnfenced || image.areDeletionsPaused()) {
                         UnclaimedLogPreserver.keep(storage, result.get(storage.directoryId()), image, self);
                     }
                     if (!hasLostData) {

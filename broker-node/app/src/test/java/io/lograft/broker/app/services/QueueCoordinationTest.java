@@ -21,8 +21,11 @@ import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -330,6 +333,36 @@ final class QueueCoordinationTest {
         produce("new");
 
         assertThat(take(worker("one")).first()).isEqualTo(1);
+    }
+
+    @Test
+    void theStateOfATopicThatIsGoneStaysWhileDeletionsArePaused() {
+        produce("a");
+        take(worker("one"));
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.PAUSED_DELETIONS.version()));
+        cluster.metadata.carryOut(pauseDeletions("true"));
+
+        assertThat(storedPartitionsAfter(new MetadataCommand.DeleteTopic("orders", Optional.empty())))
+                .contains(partition);
+        assertThat(storedPartitionsAfter(pauseDeletions("false"))).isEmpty();
+    }
+
+    private static MetadataCommand pauseDeletions(String value) {
+        return new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("deletions.paused", value)), new TreeSet<>(), false);
+    }
+
+    private List<PartitionId> storedPartitionsAfter(MetadataCommand command) {
+        ClusterImage before = cluster.metadata.image();
+        List<MetadataRecord> records = MetadataCommandDispatcher.decide(before, before.index() + 1, command)
+                .records();
+        cluster.metadata.carryOut(command);
+        cluster.member(storeBroker).queues().imageChanged(before, cluster.metadata.image(), Optional.of(records));
+        cluster.pass(1_000);
+        return cluster.await(cluster.member(storeBroker).queues().snapshots()).stream()
+                .flatMap(snapshot -> snapshot.entries().stream())
+                .map(start -> start.partition())
+                .toList();
     }
 
     @Test

@@ -73,9 +73,18 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
         if (image.isRestorableWithoutLoss(partition.topic())) {
             return OptionalLong.of(Long.MAX_VALUE);
         }
-        return image.remote().isRestorable(partition.topic())
-                ? OptionalLong.of(image.remote().log(partition).extent().endOffset())
+        if (image.remote().isRestorable(partition.topic())) {
+            return OptionalLong.of(image.remote().log(partition).extent().endOffset());
+        }
+        // A newer backup of the metadata may still bring the topic back.
+        return areDeletionsPaused() && !exists(partition.topic())
+                ? OptionalLong.of(Long.MAX_VALUE)
                 : OptionalLong.empty();
+    }
+
+    @Override
+    public boolean areDeletionsPaused() {
+        return image.areDeletionsPaused();
     }
 
     @Override

@@ -127,6 +127,7 @@ public final class BrokerQueueService implements QueueOperations {
         ClusterImage image = context.image().get();
         TopicId id = TopicId.fromBytes(topicId.toByteArray());
         return image.index() >= metadataIndex
+                && !image.areDeletionsPaused()
                 && image.topic(id).isEmpty()
                 && !image.remote().isRestorable(id);
     }

@@ -19,7 +19,9 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,6 +159,28 @@ final class RestoredOffsetsTest {
                         .get(FIRST)
                         .offset())
                 .isEqualTo(15);
+    }
+
+    @Test
+    void whileDeletionsArePausedOffsetsNeitherExpireNorGoWithAnUnknownTopic() throws IOException {
+        ask(commit(15));
+        ClusterImage known = image;
+        image = image.apply(image.index() + 1, List.of(new MetadataRecord.RemoveTopicRecord(ORDERS, 1)));
+        image = MetadataBackupRestorer.of(image, 1_800_000_000_000L);
+        failOver();
+        decide(effects -> shard.topicsChanged(topics(), NOW, effects));
+        decide(effects -> shard.tick(new GroupShard.Clocks(86_400_000, 86_400_000, true), effects));
+        assertThat(standing().offsets()).as("hidden").isEmpty();
+
+        image = MetadataBackupRestorer.of(known, 1_800_000_600_000L);
+        failOver();
+        assertThat(offset()).as("after the restore of a newer backup").isEqualTo(15);
+
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(Set.of("deletions.paused")), false));
+        decide(effects -> shard.topicsChanged(topics(), NOW, effects));
+        decide(effects -> shard.tick(new GroupShard.Clocks(86_400_000, 86_400_000, true), effects));
+        assertThat(shard.offsetSummariesForBackup()).isEmpty();
     }
 
     @Test

@@ -5,10 +5,26 @@ package io.lograft.broker.log.config;
  *
  * @param deletes true if old segments are deleted ({@code cleanup.policy} contains "delete")
  * @param compacts true if only the last record of each key is kept ({@code cleanup.policy} contains "compact")
+ * @param isPaused true while neither may happen ({@code deletions.paused}). The policy still decides what clients may do
  */
-public record CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
+public record CleanupConfig(
+        boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction, boolean isPaused) {
 
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =
             new CleanupConfig(true, false, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS);
+
+    /** Creates a policy that is not paused. */
+    public CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
+        this(deletes, compacts, retention, compaction, false);
+    }
+
+    public CleanupConfig paused() {
+        return new CleanupConfig(deletes, compacts, retention, compaction, true);
+    }
+
+    /** Returns true if retention deletes records now. */
+    public boolean expiresRecords() {
+        return deletes && !isPaused;
+    }
 }

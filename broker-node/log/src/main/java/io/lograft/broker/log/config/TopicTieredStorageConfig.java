@@ -56,6 +56,13 @@ public record TopicTieredStorageConfig(Mode mode, long localMs, long localBytes,
                 RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.ofTopic(topic).orElse(uploadIntervalMs));
     }
 
+    /** Returns these settings as they apply under that policy: while it is paused, no objects are discarded. */
+    public TopicTieredStorageConfig under(CleanupConfig cleanup) {
+        return mode == Mode.DISCARD && cleanup.isPaused()
+                ? new TopicTieredStorageConfig(Mode.KEEP, localMs, localBytes, uploadIntervalMs)
+                : this;
+    }
+
     /** How long uploaded segments stay on the brokers. */
     public RetentionConfig localRetention(CleanupConfig cleanup) {
         RetentionConfig whole = cleanup.deletes() ? cleanup.retention() : new RetentionConfig(-1, -1);

@@ -74,6 +74,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                 .addAllMissingVoters(ClusterMetadataProtoEncoder.numbers(shortage.missing()))
                 .addAllUnreachableLeaders(ClusterMetadataProtoEncoder.numbers(KafkaUnreachableLeaderFinder.of(image)))
                 .setAwaitsResume(MetadataBackupRestorer.awaitsResume(image))
+                .setDeletionsPaused(image.areDeletionsPaused())
                 .setTopicCount(image.topicCount())
                 .setPartitionCount(image.partitionCount())
                 .setUnderReplicatedPartitions(image.underReplicatedCount())

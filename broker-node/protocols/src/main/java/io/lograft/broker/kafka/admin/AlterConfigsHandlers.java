@@ -17,6 +17,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -86,6 +87,8 @@ public final class AlterConfigsHandlers {
             Set<String> removed = new HashSet<>(
                     overrides(resource.resourceType(), resource.resourceName()).keySet());
             removed.removeAll(set.keySet());
+            // A tool that applies the declared settings again after a restore must not resume deletions by accident.
+            removed.remove(RetentionSettingTable.DELETIONS_PAUSED.key());
             results.add(rejectDuplicates(
                             repeated.contains(named.apply(resource)),
                             RequestDuplicateKeyFinder.in(

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -79,6 +80,26 @@ final class AlterConfigsHandlersTest {
                 .isEqualTo("3000 of 1, 2000 of 3, 1000 of 4, 604800000 of 5");
         assertThat(alter(TOPIC, "orders", DELETE, "retention.ms", null)).isEqualTo(Errors.NONE);
         assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("2000 of 3, 1000 of 4, 604800000 of 5");
+    }
+
+    @Test
+    void onlyARequestThatNamesThePauseOfDeletionsEndsIt() {
+        assertThat(alter(BROKER, "1", SET, "deletions.paused", "true")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(BROKER, "", SET, "deletions.paused", "true")).isEqualTo(Errors.NONE);
+        assertThat(alter(BROKER, "", SET, "log.retention.ms", "2000")).isEqualTo(Errors.NONE);
+        AlterConfigsRequestData replaceAll = new AlterConfigsRequestData();
+        replaceAll
+                .resources()
+                .add(new AlterConfigsRequestData.AlterConfigsResource()
+                        .setResourceType(BROKER)
+                        .setResourceName(""));
+
+        broker.ask(ApiKeys.ALTER_CONFIGS, replaceAll);
+
+        assertThat(described(TOPIC, "orders", "retention.ms")).startsWith("1000 of 4");
+        assertThat(broker.metadata().image().areDeletionsPaused()).isTrue();
+        assertThat(alter(BROKER, "", DELETE, "deletions.paused", null)).isEqualTo(Errors.NONE);
+        assertThat(broker.metadata().image().areDeletionsPaused()).isFalse();
     }
 
     @Test

@@ -159,7 +159,8 @@ public final class RotatingBackupWriter {
         saved = content;
         updateSavedTime(after);
         changedSinceMs = Long.MAX_VALUE;
-        List<String> old = outdated(after);
+        // The backups of restored metadata must not push out those from before the loss, which may know more.
+        List<String> old = context.image().get().areDeletionsPaused() ? List.of() : outdated(after);
         CompletableFuture<Void> pruned =
                 old.isEmpty() ? completedFuture(null) : context.store().delete(old);
         return pruned.handleAsync(

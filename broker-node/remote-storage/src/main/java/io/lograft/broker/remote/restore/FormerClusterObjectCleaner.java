@@ -76,7 +76,7 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
 
     @Override
     public boolean isEnabled(ClusterImage image) {
-        return delay != null && delay.isOver(context.clock());
+        return delay != null && delay.isOver(context.clock()) && !image.areDeletionsPaused();
     }
 
     @Override

@@ -74,7 +74,9 @@ final class DeletedTopicObjectPurger implements ClusterTask {
         return image.remote().deletedTopics().values().stream()
                 .filter(topic -> topic.deletedMs() == 0
                         || topic.isPurging()
-                        || delays.get(Dated.of(topic)).isOver(context.loop().clock()))
+                        || (!image.areDeletionsPaused()
+                                && delays.get(Dated.of(topic))
+                                        .isOver(context.loop().clock())))
                 .min(Comparator.comparing(DeletedTopicRecord::isPurging)
                         .thenComparingLong(DeletedTopicRecord::deletedMs))
                 .map(topic -> resultOf(step(image, topic, wallMs), topic))

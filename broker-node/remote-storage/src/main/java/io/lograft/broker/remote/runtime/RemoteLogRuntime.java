@@ -139,7 +139,8 @@ final class RemoteLogRuntime {
                 Optional.ofNullable(image.remote().deletedTopics().get(topic.id()));
         String name = deleted.map(marker -> marker.topic().name()).orElse(topic.name());
         // A replica that has not applied the image's settings yet would continue uploads that are turned off.
-        if (TopicTieredStorageConfig.of(topic.configs()).mode() == log.tier().mode()) {
+        if (TopicTieredStorageConfig.of(topic.configs()).under(log.cleanup()).mode()
+                == log.tier().mode()) {
             driver.on(new RemoteLogEvent.Tick(
                     log,
                     image.remote().log(partition.id()),

@@ -550,6 +550,19 @@ final class LostClusterTest {
     }
 
     @Test
+    void theCleanupAfterATakeOverWaitsWhileDeletionsArePaused() {
+        run(from(URL).setTakeOver(true));
+        List<String> before = keys(second, "cluster/", "");
+        second.pauseDeletions();
+        sweepAfterTheTakeOver();
+        assertThat(keys(second, "cluster/", "")).isEqualTo(before);
+
+        second.resumeDeletions();
+        second.pass(10_000);
+        assertThat(keys(second, BackupObjectKeys.ofCluster("cluster"), "")).isEmpty();
+    }
+
+    @Test
     void aJumpOfAllClocksDoesNotShortenTheDelayOfATakeOver() {
         run(from(URL).setTakeOver(true));
         RestoreRig.backUp(second, List.of());

@@ -50,7 +50,8 @@ public final class SetAsideLogReview {
 
     /** Returns true if the log of a removed replica is set aside before it is deleted. Version 0.5.0 would never delete such a folder. */
     public static boolean appliesToRemoved(ClusterImage image, PartitionId id) {
-        return image.hostedPartition(id).isPresent() && image.supports(Feature.DAMAGED_RANGES);
+        return image.hostedPartition(id).isPresent()
+                && (image.supports(Feature.DAMAGED_RANGES) || image.areDeletionsPaused());
     }
 
     /** Begins a check if one is due, and returns the replicas to ask. Otherwise returns none. */

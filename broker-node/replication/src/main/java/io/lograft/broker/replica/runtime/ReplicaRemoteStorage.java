@@ -77,6 +77,9 @@ public final class ReplicaRemoteStorage {
     /** The greatest offset of {@link #advanceStart} in this leadership. */
     private long wantedStartOffset;
 
+    /** The greatest offset of {@link #advanceStart} that waits for the end of a pause, or 0. */
+    private long pausedStartOffset;
+
     ReplicaRemoteStorage(
             ReplicaContext partition,
             PartitionReplica replica,
@@ -101,6 +104,9 @@ public final class ReplicaRemoteStorage {
         PartitionLeaderAndIsr wanted = newer.configuration();
         if (!leads(wanted.leaderEpoch())) {
             wantedStartOffset = 0;
+        }
+        if (!leads(wanted.leaderEpoch()) || !isMirrored) {
+            pausedStartOffset = 0;
         }
         if (!wanted.isLeader() || leads(wanted.leaderEpoch()) || isReadyFor(wanted.leaderEpoch())) {
             pendingLeadership = null;
@@ -176,6 +182,10 @@ public final class ReplicaRemoteStorage {
         } else if (pendingLeadership != null && (isOverdue || !spec.span().hasRecords())) {
             leadWithoutStore(pendingLeadership.leaderEpoch());
         }
+        if (pausedStartOffset > 0 && !cleanup.isPaused()) {
+            advanceStart(pausedStartOffset);
+            pausedStartOffset = 0;
+        }
         if (!deletions.isEmpty()) {
             List<WaitingDeletion> waiting = List.copyOf(deletions);
             deletions.clear();
@@ -210,7 +220,9 @@ public final class ReplicaRemoteStorage {
         if (isStopped || !replica.isLeader()) {
             return;
         }
-        if (spec.isTiered(cleanup)) {
+        if (cleanup.isPaused()) {
+            pausedStartOffset = Math.max(pausedStartOffset, offset);
+        } else if (spec.isTiered(cleanup)) {
             wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, replica.highWatermark()));
         } else {
             partition.on(new ReplicaEvent.RetentionDue(offset));

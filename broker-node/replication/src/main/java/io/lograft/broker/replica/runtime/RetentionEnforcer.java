@@ -83,6 +83,9 @@ final class RetentionEnforcer {
 
     /** Returns how long records stay on the brokers, or -1 if they do not expire there. */
     private static long localRetentionMs(CleanupConfig cleanup, RemoteLogConfigAndRange uploaded) {
+        if (cleanup.isPaused()) {
+            return -1;
+        }
         long wholeMs = cleanup.deletes() ? cleanup.retention().ms() : -1;
         if (!uploaded.isTiered(cleanup)) {
             return wholeMs;
@@ -102,7 +105,7 @@ final class RetentionEnforcer {
     private void advanceLogStart(PartitionReplica replica, PartitionLog log, long nowMs) {
         nextCheckMs = nowMs + schedule.intervalMs();
         boolean isTiered = remote.isTiered(config);
-        if (isTiered ? config.compacts() : !config.deletes()) {
+        if (config.isPaused() || (isTiered ? config.compacts() : !config.deletes())) {
             if (!isTiered) {
                 hold.expiredBelow(0);
             }

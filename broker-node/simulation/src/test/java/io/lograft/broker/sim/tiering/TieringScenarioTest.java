@@ -10,9 +10,14 @@ import io.lograft.broker.sim.SimDisk;
 import io.lograft.broker.sim.SimMachine;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.SimWorkload;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.model.PartitionId;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +97,38 @@ class TieringScenarioTest {
             bucket().heal();
             cluster.await("the successor's retention", () -> extent().startOffset() > start);
         });
+    }
+
+    @Test
+    void noLeaderDeletesARecordOrAnObjectWhileDeletionsArePaused() {
+        tell(drawn -> drawn.retention().ms() < 0 && drawn.retention().bytes() / 1_000 == 4, () -> {
+            cluster.await("the retention", () -> extent().startOffset() > 0);
+            pauseDeletions("true");
+            pass(2_000);
+            RemoteExtent paused = extent();
+            bucket().onceAt(
+                            "delete .*\\.(log|manifest).*",
+                            () -> assertThat(cluster.quorum().image().areDeletionsPaused())
+                                    .as("a deletion in the pause")
+                                    .isFalse());
+            leader().crash();
+            cluster.await("far more than the retention", () -> extent().sizeBytes() > 8_000);
+            assertThat(extent().startOffset()).isEqualTo(paused.startOffset());
+
+            pauseDeletions("false");
+            cluster.await("the retention again", () -> extent().startOffset() > paused.startOffset());
+        });
+    }
+
+    private void pauseDeletions(String value) {
+        MetadataCommand change = new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("deletions.paused", value)), new TreeSet<>(), false);
+        cluster.await(
+                "deletions.paused=" + value,
+                () -> cluster.quorum()
+                        .administer(change)
+                        .filter(reply -> reply.isOk())
+                        .isPresent());
     }
 
     @Test
