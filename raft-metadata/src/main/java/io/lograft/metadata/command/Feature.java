@@ -77,6 +77,8 @@ public enum Feature {
     UNFINISHED_QUEUE_RECORDS(8, "a queue's unfinished records in restore points and mirrors"),
     TRIMMED_OBJECTS(8, "retention within remote objects"),
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
+    /** A restore of the metadata sets it at any version, because older brokers store a setting that they do not know. */
+    PAUSED_DELETIONS(8, "setting `deletions.paused` yourself"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),
     SLOW_BROKERS(8, "verdicts on pauses, slow links and a lack of CPU time"),
     /** Includes the mark on the offsets that a mirror commits. */

@@ -73,6 +73,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -350,6 +351,16 @@ public final class TieredBroker implements Clock {
         return submit(new MetadataCommand.AlterTopic("orders", parse(settings), new TreeSet<>(), false));
     }
 
+    public void pauseDeletions() {
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, parse("deletions.paused=true"), new TreeSet<>(), false));
+    }
+
+    public void resumeDeletions() {
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, parse(), new TreeSet<>(List.of("deletions.paused")), false));
+    }
+
     private static SortedMap<String, String> parse(String... settings) {
         SortedMap<String, String> parsed = new TreeMap<>();
         for (String setting : settings) {
@@ -468,10 +479,11 @@ public final class TieredBroker implements Clock {
                             rules.tombstoneMs(),
                             false,
                             hold));
+            CleanupConfig policy = image.areDeletionsPaused() ? held.paused() : held;
             DesiredReplicaState spec = new DesiredReplicaState(
                     ORDERS,
                     new TopicPartition("orders", 0),
-                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(held),
+                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(policy),
                     ProduceRules.of(1 << 20)
                             .withWriteBan(image.mirrors()
                                     .readOnlyLink(topic.id())
@@ -488,7 +500,7 @@ public final class TieredBroker implements Clock {
                             -1),
                     DesiredReplicaState.Joining.NONE,
                     false,
-                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()), pointer(), hold),
+                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()).under(policy), pointer(), hold),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });

@@ -79,6 +79,10 @@ final class DesiredReplicaStateFactory {
                 image,
                 new PartitionId(topic.id(), partition.partition()),
                 defaults);
+        // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
+        if (image.areDeletionsPaused() && !topic.internal()) {
+            log = log.withCleanup(log.cleanup().paused());
+        }
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
@@ -91,7 +95,7 @@ final class DesiredReplicaStateFactory {
                 joining(partition),
                 topic.internal(),
                 RemoteLogConfigAndRange.of(
-                        defaults.tier().with(settings),
+                        defaults.tier().with(settings).under(log.cleanup()),
                         image.remote().log(new PartitionId(topic.id(), partition.partition())),
                         restoreHold),
                 topic.growth().gapsOf(partition.partition()));
