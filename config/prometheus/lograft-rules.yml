@@ -21,6 +21,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "no broker leads the metadata quorum"
+      - alert: LograftClientsNotServed
+        expr: >-
+          max by (job, kind) (lograft_findings{kind=~"(writes|reads|groups|transactions|queues|requests)_failing|leader_not_serving|remote_object_lost|producers_refused|limit_refusing|broker_silent"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "clients are not served ({{ $labels.kind }}); lograft cluster health names the place"
       - alert: LograftLogDirectoryOffline
         expr: lograft_offline_log_directories > 0
         labels: {severity: critical}

@@ -6,6 +6,8 @@ tests:
       - {series: 'lograft_log_directory_disk_bytes{job="lograft"}', values: 100+0x12}
       - {series: 'lograft_offline_partitions{job="lograft"}', values: 0 2+0x10 0}
       - {series: 'lograft_below_minimum_partitions{job="lograft"}', values: 0 2+0x10 0}
+      - {series: 'lograft_findings{job="lograft",kind="reads_failing"}', values: 0 1+0x10 0}
+      - {series: 'lograft_findings{job="lograft",kind="under_replicated"}', values: 0 1+0x10 0}
       - {series: 'lograft_is_controller{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'lograft_offline_log_directories{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_log_directory_free_bytes{job="lograft"}', values: 16 14+0x10 16}
@@ -48,6 +50,7 @@ tests:
           - {labels: '{alertname="LograftPartitionOffline"}', value: 1}
           - {labels: '{alertname="LograftWritesRefused"}', value: 1}
           - {labels: '{alertname="LograftNoController"}', value: 1}
+          - {labels: '{alertname="LograftClientsNotServed"}', value: 1}
           - {labels: '{alertname="LograftMirrorFailed"}', value: 1}
           - {labels: '{alertname="LograftBrokerSick"}', value: 1}
           - {labels: '{alertname="LograftLeaderUnreachable"}', value: 1}

@@ -3,6 +3,7 @@ package io.lograft.client;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
+import io.lograft.proto.v1.DescribeHealthRequest;
 import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
@@ -42,7 +43,7 @@ public final class Operations {
      *
      * @param index of the metadata change; the same at all brokers
      * @param time when the broker that answered learnt of it
-     * @param kind cluster, controller, broker, healing, topic, partition or settings
+     * @param kind cluster, controller, broker, healing, topic, partition, settings or finding
      */
     public record Event(long index, Instant time, String kind, String text) {}
 
@@ -164,11 +165,33 @@ public final class Operations {
                 .toList();
     }
 
-    /** Returns when each kind of current problem began, at the earliest when the responding broker started. */
+    /**
+     * Returns when each kind of problem began that makes the cluster unhealthy. So it is empty for a healthy cluster. The
+     * answer is a few seconds old, and brokers up to 0.5.0 know only the problems that the metadata show.
+     */
     public Map<Problem, Instant> problems() {
-        Map<String, Long> sinceMs = calls.callAndWait(
+        return decodeProblems(calls.callAndWait(
                         OperationsServiceGrpc.getListProblemsMethod(), ListProblemsRequest.getDefaultInstance())
-                .getSinceMsMap();
+                .getSinceMsMap());
+    }
+
+    /** Asks each live broker what is wrong. You must be allowed to describe the cluster. */
+    public ClusterHealth health() {
+        return new ClusterHealthQuery(calls, DescribeHealthRequest.getDefaultInstance()).run();
+    }
+
+    /**
+     * Asks each live broker what is wrong, and leaves out the quorum. If you may not describe the cluster, you get only
+     * what concerns the partitions that you may see.
+     */
+    public ClusterHealth healthOfTopics() {
+        return new ClusterHealthQuery(
+                        calls,
+                        DescribeHealthRequest.newBuilder().setTopicsOnly(true).build())
+                .run();
+    }
+
+    static Map<Problem, Instant> decodeProblems(Map<String, Long> sinceMs) {
         Map<Problem, Instant> since = new EnumMap<>(Problem.class);
         for (Problem problem : Problem.values()) {
             if (sinceMs.containsKey(problem.name())) {
@@ -213,18 +236,13 @@ public final class Operations {
                 .toList();
     }
 
-    /** Returns the ids of the brokers that refuse new producers, because they have reached {@code max.producer.states}. */
-    public List<Integer> brokersRefusingProducers() {
-        return withoutPartitions().getProcessesList().stream()
-                .filter(one -> one.getRefusesProducers())
-                .map(one -> one.getBrokerId())
-                .sorted()
-                .toList();
-    }
-
     /** Returns the damaged replicas of the topics that you may see, from the brokers that respond in time. */
     public List<DamagedReplica> damagedReplicas() {
-        return withoutPartitions().getDamagedReplicasList().stream()
+        return decodeDamage(withoutPartitions().getDamagedReplicasList());
+    }
+
+    static List<DamagedReplica> decodeDamage(List<io.lograft.proto.v1.DamagedReplica> sent) {
+        return sent.stream()
                 .map(one -> new DamagedReplica(
                         new TopicPartition(one.getTopic(), one.getPartition()),
                         one.getBrokerId(),

@@ -1,6 +1,6 @@
 package io.lograft.model;
 
-/** The kinds of cluster health problem that the metadata reveals. */
+/** The kinds of finding about a cluster. Later versions may add more. */
 public enum Problem {
     NO_CONTROLLER,
     BROKER_NOT_LIVE,
@@ -16,5 +16,59 @@ public enum Problem {
     /** Kafka clients cannot reach a broker that leads partitions. */
     LEADER_UNREACHABLE,
     /** A live broker or one of its log directories is sick, or on probation. */
-    BROKER_SICK
+    BROKER_SICK,
+    /** A live broker does not answer other brokers. */
+    BROKER_SILENT,
+    /** A voter is silent or stalled, or has lost its metadata directory. */
+    VOTER_UNAVAILABLE,
+    CLOCK_WRONG,
+    /** A replica has damaged records that are not repaired yet. */
+    DAMAGED,
+    /** Readers need an object that is missing or damaged in remote storage. */
+    REMOTE_OBJECT_LOST,
+    /** A broker cannot use remote storage. */
+    REMOTE_STORAGE_FAILING,
+    /** The metadata name a leader whose replica does not act as one. */
+    LEADER_NOT_SERVING,
+    /** Writes to a partition keep failing or waiting through the cluster's fault. */
+    WRITES_FAILING,
+    /** Reads of a partition keep failing or waiting through the cluster's fault. */
+    READS_FAILING,
+    /** Requests to a coordinator of groups keep failing or waiting through the cluster's fault. */
+    GROUPS_FAILING,
+    /** Requests to a coordinator of transactions keep failing or waiting through the cluster's fault. */
+    TRANSACTIONS_FAILING,
+    /** The state of a queue cannot be loaded or stored. */
+    QUEUES_FAILING,
+    /** Requests keep failing or waiting at a broker, outside of its own partitions. */
+    REQUESTS_FAILING,
+    /** A broker is at {@code max.producer.states}, and refuses new producers. */
+    PRODUCERS_REFUSED,
+    /** Another limit that all clients of a broker share keeps refusing them. */
+    LIMIT_REFUSING,
+    UPLOADS_BEHIND,
+    BACKUPS_BEHIND,
+    RETENTION_BEHIND,
+    COMPACTION_BEHIND,
+    /** A running mirror copies nothing of a partition, or no longer copies offsets, topics or ACLs. */
+    MIRROR_STALLED,
+    /** A mirror has stopped copying a partition, until an operator decides. */
+    MIRROR_FAILED,
+    /** A mirror copies, but is far behind its source. */
+    MIRROR_BEHIND,
+    SCRUB_BEHIND,
+    /** Replicas are moving, or should move and cannot. */
+    MOVING,
+    UNCLEAN_LEADER,
+    SINGLE_VOTER,
+    /** A certificate expires soon, an ACL can never match, or the like. */
+    SECURITY;
+
+    /** Returns true if a cluster is still healthy with a finding of this kind. */
+    public boolean isNote() {
+        return switch (this) {
+            case MIRROR_BEHIND, SCRUB_BEHIND, MOVING, UNCLEAN_LEADER, SINGLE_VOTER, SECURITY -> true;
+            default -> false;
+        };
+    }
 }

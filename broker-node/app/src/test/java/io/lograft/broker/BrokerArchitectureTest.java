@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.lograft.broker.access.RequestFailedException;
+import java.time.Instant;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
@@ -113,6 +114,18 @@ final class BrokerArchitectureTest {
                     .and(DescribedPredicate.describe(
                             "of the JDK",
                             call -> call.getTargetOwner().getName().startsWith("java."))));
+
+    /** The same snapshot must give the same findings, in a command, in a broker and in the simulator. */
+    @ArchTest
+    static final ArchRule FINDINGS_FOLLOW_FROM_THEIR_SNAPSHOT = noClasses()
+            .that()
+            .haveNameMatching(".*\\.report\\.(ClusterFindings?|ClusterHealthDescriber|FindingHistory"
+                    + "|(Observation|Partition|DamagedReplica|RemoteStorage)Findings)")
+            .should()
+            .dependOnClassesThat()
+            .haveSimpleName("Admin")
+            .orShould()
+            .callMethod(Instant.class, "now");
 
     // ---- outside libraries
 

@@ -1,9 +1,10 @@
 package io.lograft.cli.cluster;
 
-import io.lograft.broker.report.BalanceFindings;
+import io.lograft.broker.report.ClusterFinding;
+import io.lograft.broker.report.ClusterFindings;
+import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterHealthDescriber;
 import io.lograft.broker.report.ClusterJson;
-import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
@@ -22,11 +23,9 @@ import io.lograft.model.Amount;
 import io.lograft.model.Problem;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
 /** {@code cluster …}: the CLI commands that describe, monitor, rebalance, back up and restore the cluster. */
@@ -84,24 +83,23 @@ public final class ClusterCommand extends ParentOnlyCommand {
                 @Json.Flat ClusterDescription.Gaps gaps,
                 List<WrongClock> wrongClocks,
                 Map<Problem, Instant> sinceMs,
-                List<String> notes) {}
+                List<String> notes,
+                List<ClusterFinding.Described> findings) {}
 
         private record WrongClock(int brokerId, Duration aheadMs) {}
 
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-            HealthReport report = HealthReport.collect(cluster.admin());
-            ClusterDescription description = report.cluster();
-            Optional<QuorumDescription> quorum = report.quorum();
-            List<String> troubles = report.findingsWithoutAges(Instant.now());
-            List<String> notes = new ArrayList<>();
-            ClusterHealthDescriber.singleVoterNote(description).ifPresent(notes::add);
-            BalanceFindings.fetchStatus(cluster.admin(), description, "")
-                    .map(BalanceFindings::sentences)
-                    .ifPresent(notes::addAll);
-            if (context.security().isPresent()) {
-                notes.addAll(HealthReport.notes(cluster.admin()));
-            }
+            ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofClusterWithNotes();
+            ClusterDescription description = findings.health().cluster();
+            Optional<QuorumDescription> quorum = findings.health().quorum();
+            List<String> troubles =
+                    findings.problems().stream().map(ClusterFinding::sentence).toList();
+            List<String> notes = findings.notes().stream()
+                    .filter(note -> note.kind() != Problem.SECURITY
+                            || context.security().isPresent())
+                    .map(ClusterFinding::sentence)
+                    .toList();
             HealthResult json = new HealthResult(
                     troubles.isEmpty(),
                     troubles,
@@ -109,8 +107,9 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     quorum.map(ClusterHealthDescriber::silentVoters).orElse(List.of()),
                     description.gaps(),
                     quorum.map(Health::clocks).orElse(List.of()),
-                    new TreeMap<>(report.since()),
-                    notes);
+                    findings.since(),
+                    notes,
+                    findings.problems().stream().map(ClusterFinding::json).toList());
             return CliCommandResult.of(json, out -> {
                         if (troubles.isEmpty()) {
                             out.println("healthy: "
@@ -121,7 +120,7 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     })
                     .then(() -> {
                         if (!troubles.isEmpty()) {
-                            throw new CliFailure("NOT_HEALTHY", String.join("; ", report.findings(Instant.now())));
+                            throw new CliFailure("NOT_HEALTHY", String.join("; ", findings.sentences()));
                         }
                     });
         }

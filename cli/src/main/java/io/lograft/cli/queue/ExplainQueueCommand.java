@@ -1,7 +1,7 @@
 package io.lograft.cli.queue;
 
+import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
-import io.lograft.broker.report.QueueFindings;
 import io.lograft.broker.report.QueueJson;
 import io.lograft.broker.report.UnfinishedQueueRecord;
 import io.lograft.cli.CliCommandResult;
@@ -32,7 +32,7 @@ final class ExplainQueueCommand extends QueueSubcommand {
         QueueDescription explained =
                 key == null ? cluster.queues().explain(queue) : cluster.queues().explain(queue, key.bytes());
         long nowMs = System.currentTimeMillis();
-        List<Finding> findings = QueueFindings.of(explained, nowMs);
+        List<Finding> findings = new ExplainFindingsCollector(cluster.admin()).ofQueue(explained, nowMs);
         List<UnfinishedQueueRecord> holdups = UnfinishedQueueRecord.worst(explained);
         String subject = "queue " + queue;
         record Explained(String subject, List<Finding.Advice> findings, List<QueueJson.HeldRecord> holdups) {}

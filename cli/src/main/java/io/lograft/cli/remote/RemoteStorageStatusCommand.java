@@ -74,7 +74,7 @@ final class RemoteStorageStatusCommand extends ConnectedCommand {
                         })
                 .then(() -> {
                     RemoteStorageFindings.ofCluster(status, now)
-                            .forEach(warning -> context.err().println("warning: " + warning));
+                            .forEach(warning -> context.err().println("warning: " + warning.sentence()));
                     if (!status.silentBrokers().isEmpty()) {
                         context.err()
                                 .println("warning: broker " + TextTable.numbers(status.silentBrokers())

@@ -1,6 +1,10 @@
 package io.lograft.cli.topic;
 
+import io.lograft.broker.report.ClusterFinding;
+import io.lograft.broker.report.ClusterFindings;
+import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.PartitionStateWords;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -15,6 +19,7 @@ import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,18 +73,24 @@ final class DescribeTopicCommand extends ConnectedCommand {
     @Option(names = "--all-settings", description = "Show every effective setting, and where its value comes from.")
     private boolean showsAllSettings;
 
+    private ClusterFindings findings;
+
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
         if (number != null && (isAll || names.size() != 1)) {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
         Admin admin = cluster.admin();
+        List<TopicDescription> described = names.isEmpty()
+                ? admin.describeReplicas(List.of())
+                : names.stream().map(admin::describeTopic).toList();
+        findings = new ClusterFindingsCollector(admin).ofTopics(described);
         List<TopicDescription> topics = names.isEmpty()
-                ? admin.describeReplicas(List.of()).stream()
+                ? described.stream()
                         .filter(topic -> !shown(topic).isEmpty())
                         .sorted(Comparator.comparing(TopicDescription::name))
                         .toList()
-                : names.stream().map(admin::describeTopic).toList();
+                : described;
         if (number != null
                 && (number < 0 || number >= topics.get(0).partitions().size())) {
             throw new LograftException(
@@ -106,9 +117,9 @@ final class DescribeTopicCommand extends ConnectedCommand {
         return topic.partitions().stream()
                 .filter(partition -> number == null || partition.number() == number)
                 .filter(partition -> !isFiltered
-                        || (showsOffline && partition.isOffline())
-                        || (showsBelowMinimum && topic.isBelowMinimum(partition))
-                        || (showsUnderReplicated && partition.isUnderReplicated())
+                        || (showsOffline && has(Problem.OFFLINE, topic, partition))
+                        || (showsBelowMinimum && has(Problem.BELOW_MINIMUM, topic, partition))
+                        || (showsUnderReplicated && has(Problem.UNDER_REPLICATED, topic, partition))
                         || (showsMoving && partition.reassignment().isPresent()))
                 .toList();
     }
@@ -143,14 +154,29 @@ final class DescribeTopicCommand extends ConnectedCommand {
                         cell(partition, TopicDescription.Log::highWatermark),
                         cell(partition, TopicDescription.Log::logEnd),
                         cell(partition, TopicDescription.Log::sizeBytes),
-                        ClusterJson.state(topic, partition)));
+                        ClusterJson.state(partition, findings.ofPartition(topic, partition))));
         out.print(table);
         printRemote(out, shown(topic));
+        unexplained(topic)
+                .forEach(finding -> out.println("partition "
+                        + finding.partition().orElseThrow().partition() + " " + finding.sentence(findings.now())));
         shown(topic).stream()
                 .filter(ClusterJson::isHeldBack)
                 .forEach(partition -> out.println("partition " + partition.number()
                         + " has an open transaction; its last stable offset is "
                         + cell(partition, TopicDescription.Log::lastStableOffset)));
+    }
+
+    private boolean has(Problem kind, TopicDescription topic, TopicDescription.Partition partition) {
+        return findings.ofPartition(topic, partition).stream().anyMatch(finding -> finding.kind() == kind);
+    }
+
+    /** Returns the findings whose cause the table does not show. */
+    private List<ClusterFinding> unexplained(TopicDescription topic) {
+        return shown(topic).stream()
+                .flatMap(partition -> findings.ofPartition(topic, partition).stream())
+                .filter(PartitionStateWords::needsSentence)
+                .toList();
     }
 
     private static void printRemote(CommandOutputStream out, List<TopicDescription.Partition> partitions) {
@@ -181,8 +207,9 @@ final class DescribeTopicCommand extends ConnectedCommand {
                 topic.isInternal(),
                 new TreeMap<>(topic.configs()),
                 shown(topic).stream()
-                        .map(partition -> ClusterJson.partition(topic, partition))
+                        .map(partition -> ClusterJson.partition(partition, findings.ofPartition(topic, partition)))
                         .toList(),
+                unexplained(topic).stream().map(ClusterFinding::json).toList(),
                 settings);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.cli.topic;
 
+import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Operations;
@@ -31,6 +32,7 @@ public final class TopicJson {
             boolean internal,
             SortedMap<String, String> configs,
             List<ClusterJson.Partition> partitions,
+            List<ClusterFinding.Described> findings,
             @Json.IfPresent Optional<List<Operations.Setting>> settings) {}
 
     public record Elections(String topic, String election, List<Election> partitions) {}

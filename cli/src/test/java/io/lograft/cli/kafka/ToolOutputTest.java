@@ -215,6 +215,7 @@ class ToolOutputTest {
                 List.of(
                         partition(0, Optional.of(3L), Optional.of(9L)),
                         partition(1, Optional.empty(), Optional.empty())),
+                List.of(),
                 Optional.empty()));
         assertThat(TopicsToolFormatter.offsets(
                         topic, Map.of("orders", number -> true), ClusterJson.Partition::highWatermark))

@@ -142,6 +142,7 @@ class GiveUpRangeTest {
                 "consume orders --from-beginning --timeout-ms 8000", "(?s)^first\n.*cannot be read.*offsets 1 to 1");
         operator.sees("cluster health", "2 replicas are damaged.*no intact copy");
         operator.sees("partition explain orders 0", GIVE_UP);
+        operator.sees("topic describe orders", "(?s) damaged.*partition 0 is damaged at its leader");
         try (HttpClient http = HttpClient.newHttpClient()) {
             URI records =
                     URI.create("http://" + brokers.restAddress(1) + "/topics/orders/partitions/0/records?offset=1");

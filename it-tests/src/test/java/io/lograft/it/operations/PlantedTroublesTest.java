@@ -121,6 +121,7 @@ class PlantedTroublesTest {
                         "CertificateExpiring",
                         "UserCertificateExpiring",
                         "ClientThrottled",
+                        "ClientsNotServed",
                         "CompactionBehind",
                         "LeaderUnreachable",
                         "MirrorBehind",
@@ -340,6 +341,7 @@ class PlantedTroublesTest {
         fires("BrokerDown");
         fires("WritesRefused");
         prometheus.finds("lograft_oldest_problem_seconds > 0 and lograft_brokers_not_live == 1");
+        prometheus.finds("lograft_findings{kind='below_minimum'} == 1");
 
         brokers.kill(List.of(2));
         fires("NoController");

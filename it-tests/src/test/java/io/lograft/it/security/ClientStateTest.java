@@ -2,7 +2,7 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.report.HealthReport;
+import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.it.fixtures.ClusterProcesses;
@@ -18,7 +18,6 @@ import io.lograft.record.NamedProducerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -84,7 +83,8 @@ final class ClientStateTest {
         try (Lograft cluster = Lograft.connect(broker.bootstrap());
                 KafkaPipeline scripts = connect()) {
             cluster.admin().createTopic(NewTopic.of("t").withPartitions(PARTITIONS));
-            assertThat(cluster.admin().operations().brokersRefusingProducers()).isEmpty();
+            assertThat(new ClusterFindingsCollector(cluster.admin()).ofCluster().problems())
+                    .isEmpty();
             scripts.ask(
                     newProducers(scripts, 400).stream()
                             .map(id -> produce(id, 0))
@@ -92,7 +92,7 @@ final class ClientStateTest {
                     8,
                     ProduceResponseData.class);
 
-            assertThat(HealthReport.collect(cluster.admin()).findings(Instant.now()))
+            assertThat(new ClusterFindingsCollector(cluster.admin()).ofCluster().sentences())
                     .anyMatch(finding -> finding.startsWith("new producers are refused by broker 1"));
         }
     }

@@ -115,7 +115,7 @@ abstract class RpcMatrix {
             RebalanceCluster | alter cluster | validate_only: true
             SetMaintenance RetireBroker | alter cluster | broker_id: 99
             ReportDisks | brokers
-            ListClients | describe cluster
+            ListClients DescribeHealth | describe cluster
             DiagnoseBroker | describe cluster, describe-configs cluster | | events.txt
             DescribeMirrors | describe cluster
             CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster

@@ -227,7 +227,8 @@ public final class BrokerNode implements AutoCloseable {
         session = member.session();
         metadataLoop = member.loop();
         fetchLoops = systemThreads.loops("fetch", sizing.loops(), member.clocks());
-        compactors = compactors(fatal);
+        Compactor.Stats compactions = new Compactor.Stats(metrics);
+        compactors = compactors(compactions, fatal);
         remote = new RemoteStorageWiring(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
@@ -248,7 +249,12 @@ public final class BrokerNode implements AutoCloseable {
         EmbeddedConsumerMemoryBudget readBudget =
                 new EmbeddedConsumerMemoryBudget(transport.admission().budgets());
         logService = new LogServiceApi(
-                ownClients, config.simpleApi(), transport.admission().budgets(), readBudget, fatal);
+                ownClients,
+                config.simpleApi(),
+                transport.admission().budgets(),
+                readBudget,
+                security.authorizer().requests().unserved(),
+                fatal);
         serviceParts = new GrpcServiceFactory.Parts(
                 config,
                 new EffectiveSettingResolver(config.brokerId(), reading.settings()),
@@ -293,7 +299,8 @@ public final class BrokerNode implements AutoCloseable {
                 security,
                 schemas,
                 member.repairs(),
-                config.storage().log().producerBudget(),
+                new HealthObserverWiring(config, member, security, compactions).observer(threads, mirrors.runtime()),
+                storageService::ownStore,
                 metrics,
                 fatal);
         console = new ConsoleHandler(
@@ -382,15 +389,14 @@ public final class BrokerNode implements AutoCloseable {
         return created;
     }
 
-    private List<Compactor> compactors(Consumer<Throwable> fatal) {
+    private List<Compactor> compactors(Compactor.Stats stats, Consumer<Throwable> fatal) {
         CleanerConfig cleaner = config.storage().maintenance().cleaner();
         Compactor.Settings settings = new Compactor.Settings(
                 cleaner.mapBytesMax(),
                 cleaner.bufferBytes(),
                 cleaner.bytesPerSecondMax(),
                 cleaner.backoff().toMillis());
-        return Compactor.forEach(
-                member.hosts().replicasByDirectory(), settings, member.clocks(), new Compactor.Stats(metrics), fatal);
+        return Compactor.forEach(member.hosts().replicasByDirectory(), settings, member.clocks(), stats, fatal);
     }
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {

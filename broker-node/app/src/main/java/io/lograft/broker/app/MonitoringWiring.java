@@ -5,6 +5,7 @@ import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.api.operations.DiagnosticsServiceApi;
 import io.lograft.broker.api.operations.GiveUpRangeHandler;
+import io.lograft.broker.api.operations.HealthSnapshotGatherer;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.operations.OperationsServiceApi;
@@ -13,7 +14,6 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
-import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
@@ -25,6 +25,7 @@ import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
 import io.lograft.broker.monitoring.GroupLagCalculator;
@@ -42,14 +43,18 @@ import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.SettingValue;
+import io.lograft.proto.v1.BrokerStore;
+import io.lograft.proto.v1.DescribeHealthRequest;
+import io.lograft.proto.v1.DescribeHealthResponse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Creates and connects a broker's monitoring: the metrics scrape, the event log, the metrics history, and the
+ * Creates and connects a broker's monitoring: the metrics scrape, the event log, the findings, the metrics history, and the
  * operations and diagnostics services. It also applies dynamic logging settings.
  */
 final class MonitoringWiring implements AutoCloseable {
@@ -66,6 +71,7 @@ final class MonitoringWiring implements AutoCloseable {
     private final LagOffsetFetcher leaders;
     private final BrokerQueueService queues;
     private final BlockingTaskPool worker;
+    private final FindingsMonitor findings;
     private final OperationsServiceApi service;
     private final BrokerAuthorizer authorizer;
     private final DiagnosticsServiceApi diagnostics;
@@ -80,7 +86,8 @@ final class MonitoringWiring implements AutoCloseable {
             SecurityWiring security,
             SchemaRegistryWiring schemas,
             RepairService repairs,
-            ProducerStateBudget producers,
+            BrokerHealthObserver observer,
+            Supplier<BrokerStore> ownStore,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
@@ -95,6 +102,14 @@ final class MonitoringWiring implements AutoCloseable {
                 parts.state(),
                 new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets()),
                 peers);
+        HealthSnapshotGatherer health = new HealthSnapshotGatherer(
+                state,
+                () -> withStore(observer.observe(), ownStore),
+                parts.quorumAdmin()::describeIfKnown,
+                peers,
+                worker,
+                clock::nowMs);
+        findings = new FindingsMonitor(health, eventLog, clock, worker);
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.LocalSources(
@@ -103,8 +118,8 @@ final class MonitoringWiring implements AutoCloseable {
                         settings,
                         partitions.replicas(),
                         policies,
-                        () -> producers.isRefusing(clock.nowMs()),
-                        repairs::damaged),
+                        findings::sinceMs,
+                        observer::damagedReplicas),
                 parts.clientCommands(),
                 security::upgradeBlockedReason,
                 peers,
@@ -117,9 +132,15 @@ final class MonitoringWiring implements AutoCloseable {
                 eventLog,
                 () -> scrape(HealthAndMetricsEndpoints.Detail.TOPICS),
                 new ThreadPerTask("report", fatal));
-        diagnostics = new DiagnosticsServiceApi(state, authorizer.clients(), report::gather, peers, worker);
+        diagnostics = new DiagnosticsServiceApi(
+                state,
+                authorizer.clients(),
+                report::gather,
+                request -> withAges(request, health.gather(request)),
+                peers,
+                worker);
         historyService = new HistoryServiceApi(state, history, peers, worker);
-        metrics.register(Metric.OLDEST_PROBLEM, () -> eventLog.oldestProblemMs(clock.wallMs()) / 1_000.0);
+        findings.register(metrics);
         metrics.register(
                 Metric.POLICY_VIOLATIONS,
                 () -> policies.violations(state.image()).size());
@@ -133,6 +154,23 @@ final class MonitoringWiring implements AutoCloseable {
                     ending.name().toLowerCase(Locale.ROOT),
                     () -> coordinators.transactionCoordinators().endedCount(ending));
         }
+    }
+
+    /** A broker that holds no replicas needs no store. */
+    private DescribeHealthResponse withStore(DescribeHealthResponse observed, Supplier<BrokerStore> ownStore) {
+        DescribeHealthResponse.Builder own = observed.toBuilder();
+        if (!state.image().isControllerOnly(state.self())) {
+            own.getStorageBuilder().addBrokers(ownStore.get());
+        }
+        return own.build();
+    }
+
+    private CompletableFuture<DescribeHealthResponse> withAges(
+            DescribeHealthRequest request, CompletableFuture<DescribeHealthResponse> snapshot) {
+        return request.getOwnStateOnly()
+                ? snapshot
+                : snapshot.thenApply(
+                        all -> all.toBuilder().putAllSinceMs(findings.sinceMs()).build());
     }
 
     private VoterShortage voterShortage() {
@@ -152,7 +190,7 @@ final class MonitoringWiring implements AutoCloseable {
         });
         metadata.scheduleEvery(TICK_MS, () -> {
             eventLog.tick(session.image(), session.controller(), clock.wallMs());
-            eventLog.checkVoters(voterShortage(), clock.wallMs());
+            findings.tick();
             traffic.sample(session.image(), clock.nowMs());
             sampling.tick(clock.wallMs());
             announcer.announce();

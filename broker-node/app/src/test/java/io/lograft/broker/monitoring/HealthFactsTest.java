@@ -7,9 +7,7 @@ import io.lograft.broker.app.config.MetadataQuorumConfig;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
-import io.lograft.model.Problem;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,19 +89,5 @@ class HealthFactsTest {
         announce(2, "localhost");
         announce(3, "localhost", "c");
         assertThat(KafkaUnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(1, 2));
-    }
-
-    @Test
-    void theJournalKnowsSinceWhen() {
-        cluster.topic("orders", 3);
-        announce(1, "a");
-        EventLog eventLog = new EventLog();
-        eventLog.tick(cluster.image(), Optional.of(new BrokerId(1)), 5);
-        eventLog.checkVoters(shortage(ids(1, 2, 3), ids(1)), 7);
-        assertThat(eventLog.sinceMs())
-                .containsEntry(Problem.LEADER_UNREACHABLE, 5L)
-                .containsEntry(Problem.VOTER_MISSING, 7L);
-        eventLog.checkVoters(shortage(ids(1), ids(1)), 9);
-        assertThat(eventLog.sinceMs()).doesNotContainKey(Problem.VOTER_MISSING);
     }
 }

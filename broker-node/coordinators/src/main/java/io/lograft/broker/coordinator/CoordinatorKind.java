@@ -1,6 +1,8 @@
 package io.lograft.broker.coordinator;
 
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 
 /**
@@ -23,4 +25,14 @@ public interface CoordinatorKind<Q, A> {
      * Returns true if the request may append many bytes. Such requests are refused while the write backlog is large.
      */
     boolean isBulky(Q request);
+
+    /** Returns true if the response may wait for other clients, so that a long wait is no fault of the cluster. */
+    default boolean waitsForClients(Q request) {
+        return false;
+    }
+
+    /** Returns true if a well-behaved client can get this refusal from the right coordinator. */
+    default boolean isClusterFault(Failure refusal) {
+        return UnservedRequestTracker.isClusterFault(refusal);
+    }
 }

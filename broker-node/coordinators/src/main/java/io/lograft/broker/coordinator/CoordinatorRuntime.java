@@ -4,12 +4,16 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
 import io.lograft.model.PartitionId;
+import io.lograft.model.Problem;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -182,11 +186,40 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
                     ErrorCode.NOT_COORDINATOR,
                     "the " + kind.topic().keyName() + " belongs to "
                             + kind.topic().topicName() + "-" + partition + ", of which this broker has no replica"));
-        } else if (!hosted.loop().tryExecute(() -> delivery.to(hosted.shard(), reply, epoch))) {
+            return reply;
+        }
+        track(hosted.partition().unserved(), request, reply);
+        if (!hosted.loop().tryExecute(() -> delivery.to(hosted.shard(), reply, epoch))) {
             reply.complete(kind.refusal(
                     ErrorCode.BUSY, "the loop of the " + kind.topic().keyName() + " is overloaded"));
         }
         return reply;
+    }
+
+    /** Each type of request is a flow of its own, because heartbeats succeed while commits cannot be stored. */
+    private void track(UnservedRequestTracker tracker, Q request, CompletableFuture<A> reply) {
+        Flow flow = switch (kind.topic()) {
+            case OFFSETS -> new Flow(Problem.GROUPS_FAILING, typeOf(request) + " requests of groups");
+            case TRANSACTIONS -> new Flow(Problem.TRANSACTIONS_FAILING, typeOf(request) + " requests of transactions");
+            default -> new Flow(Problem.QUEUES_FAILING, "requests for the state of queues");
+        };
+        Optional<UnservedRequestTracker.Request> waiting =
+                kind.waitsForClients(request) ? Optional.empty() : Optional.of(tracker.begin(flow));
+        var unused = reply.whenComplete((response, cancelled) -> {
+            if (response instanceof FailedResult refused && kind.isClusterFault(refused.failure())) {
+                String cause = refused.failure().toString();
+                waiting.ifPresentOrElse(one -> one.failed(cause), () -> tracker.failed(flow, cause));
+            } else {
+                waiting.ifPresent(UnservedRequestTracker.Request::dropped);
+                if (response != null && !(response instanceof FailedResult)) {
+                    tracker.served(flow);
+                }
+            }
+        });
+    }
+
+    private static String typeOf(Object request) {
+        return request.getClass().getSimpleName();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionReply.Refused;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -132,11 +133,12 @@ public final class TransactionShard {
     private Optional<Refused> checkRoom(String transactionalId) {
         return ids.sizeBytes() < idBytesMax || ids.named(transactionalId).isPresent()
                 ? Optional.empty()
-                : Optional.of(new Refused(
-                        ErrorCode.INVALID_REQUEST,
-                        "the coordinator has no memory for another transactional id, as it has "
-                                + ids.all().size()
-                                + "; lower transactional.id.expiration.ms, or give the brokers a larger heap"));
+                : Optional.of(new Refused(new Failure(
+                                ErrorCode.INVALID_REQUEST,
+                                "the coordinator has no memory for another transactional id, as it has "
+                                        + ids.all().size()
+                                        + "; lower transactional.id.expiration.ms, or give the brokers a larger heap")
+                        .withLimit("transactional-ids")));
     }
 
     private void withId(

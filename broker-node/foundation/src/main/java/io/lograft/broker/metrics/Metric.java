@@ -55,9 +55,14 @@ public enum Metric {
             Section.CLUSTER,
             Type.GAUGE,
             "lograft_oldest_problem_seconds",
-            "The age of the oldest current problem, or 0. A problem is a missing controller or voter, a broker "
-                    + "that is down or unreachable, a full or offline log directory, or a partition in trouble. The value "
-                    + "never exceeds the broker's uptime."),
+            "The age of the oldest finding that makes the cluster unhealthy, or 0. The value never exceeds the broker's "
+                    + "uptime."),
+    FINDINGS(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_findings",
+            "The findings that make `cluster health` fail, by their kind. All are 0 in a healthy cluster.",
+            "kind"),
     METADATA_VERSION(Section.CLUSTER, Type.GAUGE, "lograft_metadata_version", "The cluster's metadata version."),
     METADATA_INDEX(
             Section.CLUSTER,

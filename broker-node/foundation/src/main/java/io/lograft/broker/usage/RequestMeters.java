@@ -1,8 +1,13 @@
 package io.lograft.broker.usage;
 
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.metrics.TimeHistogram;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.Problem;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +25,11 @@ public final class RequestMeters {
     private final Map<String, Kind> grpc = new ConcurrentHashMap<>();
     private final Map<String, Kind> rest = new ConcurrentHashMap<>();
 
+    private final UnservedRequestTracker unserved = new UnservedRequestTracker(Clock.SYSTEM::nowMs);
+
     /** The meters of one kind of request. */
-    public static final class Kind {
+    public final class Kind {
+        private final Flow flow;
         private final String protocol;
         private final String name;
         private final LongAdder count = new LongAdder();
@@ -32,6 +40,7 @@ public final class RequestMeters {
         private Kind(String protocol, String name) {
             this.protocol = protocol;
             this.name = name;
+            this.flow = new Flow(Problem.REQUESTS_FAILING, name + " requests (" + protocol + ")");
         }
 
         public void arrived() {
@@ -49,6 +58,27 @@ public final class RequestMeters {
         public void failed(String error) {
             errors.computeIfAbsent(error, first -> new LongAdder()).increment();
         }
+
+        public void served() {
+            unserved.served(flow);
+        }
+
+        /** Records an error that is the cluster's fault. */
+        public void unserved(String cause) {
+            unserved.failed(flow, cause);
+        }
+
+        /** Records an error if it is the cluster's fault. BUSY is not, because a front also answers so for a quota. */
+        public void refused(Failure failure) {
+            if (failure.code() != ErrorCode.BUSY) {
+                unserved.refused(flow, failure);
+            }
+        }
+    }
+
+    /** Tracks the requests that fail or wait at this broker, outside of its own partitions. */
+    public UnservedRequestTracker unserved() {
+        return unserved;
     }
 
     public Kind ofKafka(int key, String name) {

@@ -3,8 +3,9 @@ package io.lograft.broker.console;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
 import io.lograft.broker.report.BalanceFindings;
 import io.lograft.broker.report.BalanceJson;
+import io.lograft.broker.report.ClusterFindings;
+import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterJson;
-import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
@@ -41,8 +42,8 @@ record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query) {
     }
 
     ClusterPage cluster() {
-        HealthReport health = HealthReport.collect(admin);
-        ClusterDescription cluster = health.cluster();
+        ClusterFindings findings = new ClusterFindingsCollector(admin).ofCluster();
+        ClusterDescription cluster = findings.health().cluster();
         Operations.ClusterLoad load = admin.operations().load();
         return new ClusterPage(
                 cluster.clusterId(),
@@ -50,7 +51,7 @@ record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query) {
                 cluster.metadataVersion(),
                 cluster.topicCount(),
                 cluster.partitionCount(),
-                health.findings(Instant.now()),
+                findings.sentences(),
                 ConsoleTopicPages.json(
                         load.partitions().values().stream().reduce(Operations.Load.NONE, Operations.Load::plus)),
                 load.silentBrokers(),
@@ -64,7 +65,7 @@ record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query) {
 
     /** Returns the data for the health indicator on every page. */
     Health health() {
-        return new Health(HealthReport.collect(admin).findings(Instant.now()));
+        return new Health(new ClusterFindingsCollector(admin).ofCluster().sentences());
     }
 
     EventList events() {

@@ -3,9 +3,9 @@ package io.lograft.broker.console;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
+import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.QueueFindings;
 import io.lograft.broker.report.QueueJson;
 import io.lograft.broker.report.QueueTextFormatter;
 import io.lograft.broker.report.UnfinishedQueueRecord;
@@ -79,7 +79,7 @@ record ConsoleQueuePages(ConsoleRequest visit) {
                 QueueJson.summary(queue),
                 visit.query().page(queue.partitions(), QueueJson::partition),
                 QueueTextFormatter.rules(queue),
-                Finding.json(QueueFindings.of(queue, nowMs)),
+                Finding.json(new ExplainFindingsCollector(visit.admin()).ofQueue(queue, nowMs)),
                 UnfinishedQueueRecord.worst(queue).stream()
                         .map(unfinished -> blockedRecordRow(unfinished, nowMs))
                         .toList(),

@@ -4,11 +4,15 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
+import io.lograft.broker.report.ClusterFinding;
+import io.lograft.broker.report.ClusterFindings;
+import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionMoveProgress;
+import io.lograft.broker.report.PartitionStateWords;
 import io.lograft.broker.report.SentinelOptionals;
 import io.lograft.broker.report.TransactionJson;
 import io.lograft.client.Admin;
@@ -20,14 +24,18 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Problem;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /**
  * Builds the JSON for the web console's topic and reassignment pages. Lists come from the local metadata image, because
@@ -95,12 +103,18 @@ final class ConsoleTopicPages {
         Operations.ClusterLoad load = admin.operations().load();
         Map<String, Operations.Load> byTopic = new HashMap<>();
         load.partitions().forEach((partition, its) -> byTopic.merge(partition.topic(), its, Operations.Load::plus));
+        ClusterFindings findings = new ClusterFindingsCollector(admin).ofTopics(List.of());
+        Map<String, List<Problem>> observed = findings.ofPartitions()
+                .collect(Collectors.groupingBy(
+                        finding -> finding.partition().orElseThrow().topic(),
+                        Collectors.mapping(ClusterFinding::kind, Collectors.toList())));
+        Function<TopicImage, String> states = topic -> state(topic, observed.getOrDefault(topic.name(), List.of()));
         ToDoubleFunction<Listed> weight = switch (query.text("sort")) {
             case "size" -> listed -> (double) listed.load().sizeBytes();
             case "records" -> listed -> (double) listed.load().offsetCount();
             case "written" -> listed -> listed.load().producedBytesRate();
             case "read" -> listed -> listed.load().fetchedBytesRate();
-            case "trouble" -> listed -> state(listed.topic()).equals("ok") ? 0 : 1;
+            case "trouble" -> listed -> states.apply(listed.topic()).equals("ok") ? 0 : 1;
             default -> listed -> listed.topic().internal() ? 0 : 1;
         };
         List<Listed> topics = image.topicIdsByName().entrySet().stream()
@@ -111,16 +125,15 @@ final class ConsoleTopicPages {
                 .sorted(Comparator.comparingDouble(weight).reversed())
                 .toList();
         return new TopicList(
-                query.page(topics, listed -> row(listed.topic(), listed.load())),
+                query.page(topics, listed -> row(listed.topic(), states.apply(listed.topic()), listed.load())),
                 load.silentBrokers(),
                 request.denial(),
                 caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of(),
                 request.denial(Operation.ALTER, Resource.CLUSTER));
     }
 
-    private static ListedTopic row(TopicImage topic, Operations.Load load) {
-        return new ListedTopic(
-                topic.name(), topic.partitions().size(), topic.replicationFactor(), state(topic), json(load));
+    private static ListedTopic row(TopicImage topic, String state, Operations.Load load) {
+        return new ListedTopic(topic.name(), topic.partitions().size(), topic.replicationFactor(), state, json(load));
     }
 
     /** The topics that can be restored, the last deletion first. One without a date was deleted a moment ago. */
@@ -144,30 +157,39 @@ final class ConsoleTopicPages {
                 .toList();
     }
 
-    /** The state of the topic's worst partition. */
-    private static String state(TopicImage topic) {
+    /** Describing all topics for the findings would cost too much, so their replicas' state comes from the image. */
+    private static String state(TopicImage topic, List<Problem> observed) {
+        List<Problem> kinds = new ArrayList<>(observed);
         if (!topic.partitions().stream().allMatch(PartitionImage::hasLeader)) {
-            return "offline";
+            kinds.add(Problem.OFFLINE);
         }
         if (topic.partitions().stream().anyMatch(topic::isBelowMinimum)) {
-            return "below-minimum";
+            kinds.add(Problem.BELOW_MINIMUM);
         }
-        return topic.partitions().stream().anyMatch(PartitionImage::isUnderReplicated) ? "under-replicated" : "ok";
+        if (topic.partitions().stream().anyMatch(PartitionImage::isUnderReplicated)) {
+            kinds.add(Problem.UNDER_REPLICATED);
+        }
+        return PartitionStateWords.of(kinds);
     }
 
     TopicPage topic() {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
         Resource resource = Resource.topic(topic.name());
-        Map<Integer, List<Finding>> findings = explain(topic);
+        ClusterFindings states = new ClusterFindingsCollector(admin).ofTopics(List.of(topic));
+        Map<Integer, List<Finding>> findings = explain(topic, states);
         return new TopicPage(
                 query.page(
                         topic.partitions(),
-                        partition -> row(topic, partition, findings.getOrDefault(partition.number(), List.of()))),
+                        partition ->
+                                row(topic, partition, states, findings.getOrDefault(partition.number(), List.of()))),
                 caller.may(Operation.DESCRIBE_CONFIGS, resource)
                         ? admin.operations().topicSettings(topic.name())
                         : List.of(),
                 recordCount(topic),
-                image.topic(topic.name()).map(ConsoleTopicPages::state).orElse("ok"),
+                PartitionStateWords.of(topic.partitions().stream()
+                        .flatMap(partition -> states.ofPartition(topic, partition).stream())
+                        .map(ClusterFinding::kind)
+                        .toList()),
                 new TopicDenials(
                         request.denial(Operation.WRITE, resource),
                         request.denial(Operation.ALTER_CONFIGS, resource),
@@ -191,9 +213,10 @@ final class ConsoleTopicPages {
      * Diagnoses the first unhealthy partitions on this page. The findings name brokers, so the user must be allowed to
      * describe the cluster.
      */
-    private Map<Integer, List<Finding>> explain(TopicDescription topic) {
+    private Map<Integer, List<Finding>> explain(TopicDescription topic, ClusterFindings states) {
         List<Integer> unhealthy = query.onPage(topic.partitions()).stream()
-                .filter(partition -> !ClusterJson.state(topic, partition).equals("ok"))
+                .filter(partition -> !ClusterJson.state(partition, states.ofPartition(topic, partition))
+                        .equals("ok"))
                 .limit(EXPLAINED_MAX)
                 .map(TopicDescription.Partition::number)
                 .toList();
@@ -215,12 +238,16 @@ final class ConsoleTopicPages {
         }
     }
 
-    private PartitionRow row(TopicDescription topic, TopicDescription.Partition partition, List<Finding> findings) {
+    private PartitionRow row(
+            TopicDescription topic,
+            TopicDescription.Partition partition,
+            ClusterFindings states,
+            List<Finding> findings) {
         List<TransactionDescription.InPartition> open = ClusterJson.isHeldBack(partition)
                 ? openIn(new TopicPartition(topic.name(), partition.number()))
                 : List.of();
         return new PartitionRow(
-                ClusterJson.partition(topic, partition),
+                ClusterJson.partition(partition, states.ofPartition(topic, partition)),
                 open.stream().findFirst().map(TransactionJson::of),
                 Finding.json(findings));
     }

@@ -6,10 +6,10 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.model.Amount;
+import io.lograft.model.Problem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class BalanceFindings {
     public static Optional<BalanceDescription> fetchStatus(Admin admin, ClusterDescription cluster, String topic) {
         return !Feature.HEALING.isSupportedAt(cluster.metadataVersion()) || cluster.controllerId() < 0
                 ? Optional.empty()
-                : HealthReport.tryQuery(() -> admin.balance().status(topic));
+                : ClusterFindingsCollector.tryQuery(() -> admin.balance().status(topic));
     }
 
     /**
@@ -75,27 +75,29 @@ public final class BalanceFindings {
                         "about " + Amount.ofSeconds(Math.max(1, move.timeLeft().toSeconds())));
     }
 
-    /** The findings by the numbers of the partitions, from the status of one topic. */
-    static Map<Integer, List<Finding>> byPartition(BalanceDescription status) {
-        Map<Integer, List<Finding>> findings = new HashMap<>();
+    /** Returns the sentences as notes, and a finding for each partition that the controller moves or cannot move. */
+    static List<ClusterFinding> of(BalanceDescription status) {
+        List<ClusterFinding> findings = new ArrayList<>();
+        sentences(status).forEach(sentence -> findings.add(ClusterFinding.ofCluster(Problem.MOVING, sentence)));
         for (BalanceDescription.Move move : status.moves()) {
             if (!move.reason().equals(MoveReason.OPERATOR.name())) {
                 String where = " to brokers " + Amount.some(move.targetReplicas()) + ", because " + move.why();
-                findings.computeIfAbsent(move.partition().partition(), first -> new ArrayList<>())
-                        .add(
-                                move.isAdvice()
-                                        ? new Finding(
-                                                "is worth moving" + where,
-                                                "lograft broker config --set balance.mode=heal")
-                                        : Finding.withoutAdvice("is being moved by the controller" + where + " ("
-                                                + timeLeft(move) + ")"));
+                findings.add(ClusterFinding.ofPartition(
+                        Problem.MOVING,
+                        move.partition(),
+                        move.isAdvice()
+                                ? new Finding(
+                                        "is worth moving" + where, "lograft broker config --set balance.mode=heal")
+                                : Finding.withoutAdvice(
+                                        "is being moved by the controller" + where + " (" + timeLeft(move) + ")")));
             }
         }
-        status.holdups()
-                .forEach(blocked -> blocked.partitions()
-                        .forEach(
-                                partition -> findings.computeIfAbsent(partition.partition(), first -> new ArrayList<>())
-                                        .add(new Finding("is not being moved: " + blocked.text(), blocked.cure()))));
+        for (BalanceDescription.Holdup blocked : status.holdups()) {
+            Finding explained = new Finding("is not being moved: " + blocked.text(), blocked.cure());
+            blocked.partitions()
+                    .forEach(partition ->
+                            findings.add(ClusterFinding.ofPartition(Problem.MOVING, partition, explained)));
+        }
         return findings;
     }
 }

@@ -1,103 +1,143 @@
 package io.lograft.broker.report;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.client.ClusterDescription;
+import io.lograft.client.ClusterHealth;
 import io.lograft.client.QuorumDescription;
+import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Derives a cluster's health problems from its description, as sentences for operators, the worst first. Pure. */
+/** Derives the findings that the descriptions of a cluster and of its quorum show, the worst first. Pure. */
 public final class ClusterHealthDescriber {
+    private final ClusterHealth health;
+    private final ClusterDescription cluster;
+    private final List<ClusterFinding> findings = new ArrayList<>();
 
-    private ClusterHealthDescriber() {}
+    private ClusterHealthDescriber(ClusterHealth health) {
+        this.health = health;
+        this.cluster = health.cluster();
+    }
 
-    /**
-     * Returns one sentence for each problem, or none for a healthy cluster.
-     *
-     * @param quorum empty if no broker could describe the metadata quorum
-     * @param ages how long each kind of problem has lasted, if known
-     */
-    public static List<String> findings(
-            ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
-        Function<Problem, String> age = problem -> ages.containsKey(problem)
-                ? " for " + Amount.ofSeconds(ages.get(problem).toSeconds())
-                : "";
-        List<String> findings = new ArrayList<>();
+    static List<ClusterFinding> findings(ClusterHealth health) {
+        ClusterHealthDescriber describer = new ClusterHealthDescriber(health);
+        describer.addAll();
+        return describer.findings;
+    }
+
+    private void addAll() {
         if (cluster.controllerId() < 0) {
-            findings.add("there is no controller" + age.apply(Problem.NO_CONTROLLER));
+            add(ClusterFinding.ofCluster(Problem.NO_CONTROLLER, "there is no controller"));
         }
         List<Integer> fenced = cluster.brokers().stream()
                 .filter(broker -> broker.isFenced() && !isDecommissioned(broker))
                 .map(ClusterDescription.Broker::id)
                 .toList();
         if (!fenced.isEmpty()) {
-            findings.add(brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"
-                    + age.apply(Problem.BROKER_NOT_LIVE));
+            add(ClusterFinding.ofBrokers(
+                    Problem.BROKER_NOT_LIVE,
+                    fenced,
+                    brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"));
         }
-        String sickFor = age.apply(Problem.BROKER_SICK);
-        cluster.brokers().stream()
-                .flatMap(broker -> broker.sicknesses().stream())
-                .forEach(sickness -> findings.add(
-                        sickness.description() + (sickFor.isEmpty() || sickness.isOnProbation() ? "" : "," + sickFor)));
-        quorum.ifPresent(known -> addVoters(known, fenced, findings));
+        cluster.brokers().forEach(this::addSicknesses);
+        health.quorum().ifPresent(known -> addVoters(known, fenced));
         if (cluster.voters().size() < cluster.gaps().wantedVoterCount()) {
-            findings.add(missingVoters(cluster, age.apply(Problem.VOTER_MISSING)));
+            add(missingVoters());
         }
-        if (!cluster.gaps().unreachableLeaders().isEmpty()) {
-            findings.add("Kafka clients cannot reach the partitions led by "
-                    + brokers(cluster.gaps().unreachableLeaders())
-                    + age.apply(Problem.LEADER_UNREACHABLE)
-                    + " (each leader needs a Kafka listener with an advertised address of its own)");
+        List<Integer> unreachable = cluster.gaps().unreachableLeaders();
+        if (!unreachable.isEmpty()) {
+            add(ClusterFinding.ofBrokers(
+                            Problem.LEADER_UNREACHABLE,
+                            unreachable,
+                            "Kafka clients cannot reach the partitions led by " + brokers(unreachable))
+                    .withAdvice("each leader needs a Kafka listener with an advertised address of its own"));
         }
-        for (ClusterDescription.Broker broker : cluster.brokers()) {
-            if (broker.offlineDirectories() > 0) {
-                findings.add("broker " + broker.id() + " has " + broker.offlineDirectories()
-                        + " log directories offline" + age.apply(Problem.DIRECTORY_OFFLINE));
-            }
-            if (broker.fullDirectories() > 0) {
-                findings.add("broker " + broker.id() + " has " + broker.fullDirectories()
-                        + " log directories whose disks are full" + age.apply(Problem.DIRECTORY_FULL));
-            }
-        }
-        ClusterDescription.Examples names = cluster.examples();
-        String remedy = cluster.gaps().awaitsResume()
-                ? ", because the metadata was restored (start all brokers, then run \"lograft metadata resume\")"
-                : "";
-        addPartitions(
-                cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE) + remedy, findings);
-        addPartitions(
-                cluster.belowMinimumPartitions(),
-                cluster.belowMinimumPartitions() == 1
-                        ? "below its minimum of in-sync replicas and refuses records"
-                        : "below their minimum of in-sync replicas and refuse records",
-                names.belowMinimum(),
-                age.apply(Problem.BELOW_MINIMUM),
-                findings);
-        addPartitions(
-                cluster.underReplicatedPartitions(),
-                "under-replicated",
-                names.underReplicated(),
-                age.apply(Problem.UNDER_REPLICATED),
-                findings);
-        return findings;
+        cluster.brokers().forEach(this::addDirectories);
+        addPartitions();
+        addSingleVoter();
     }
 
-    /**
-     * Returns a note if a cluster of three or more brokers has only one voter. That may be intended, so it does not
-     * make the cluster unhealthy.
-     */
-    public static Optional<String> singleVoterNote(ClusterDescription cluster) {
-        boolean isAtRisk = cluster.voters().size() == 1 && cluster.brokers().size() >= 3;
-        return isAtRisk && cluster.gaps().wantedVoterCount() <= 1
-                ? Optional.of("broker " + cluster.voters().get(0) + " is the only voter, so no leader can be elected"
-                        + " while it is down (run \"lograft metadata add-voter ID\" for two others)")
-                : Optional.empty();
+    private void add(ClusterFinding finding) {
+        findings.add(finding.withSince(Optional.ofNullable(health.since().get(finding.kind()))));
+    }
+
+    private void addSicknesses(ClusterDescription.Broker broker) {
+        for (ClusterDescription.Sickness sickness : broker.sicknesses()) {
+            ClusterFinding finding =
+                    ClusterFinding.ofBrokers(Problem.BROKER_SICK, List.of(broker.id()), sickness.description());
+            if (sickness.isOnProbation()) {
+                findings.add(finding);
+            } else {
+                add(finding);
+            }
+        }
+    }
+
+    private void addDirectories(ClusterDescription.Broker broker) {
+        List<Integer> place = List.of(broker.id());
+        String has = "broker " + broker.id() + " has ";
+        if (broker.offlineDirectories() > 0) {
+            add(ClusterFinding.ofBrokers(
+                    Problem.DIRECTORY_OFFLINE, place, has + broker.offlineDirectories() + " log directories offline"));
+        }
+        if (broker.fullDirectories() > 0) {
+            add(ClusterFinding.ofBrokers(
+                    Problem.DIRECTORY_FULL,
+                    place,
+                    has + broker.fullDirectories() + " log directories whose disks are full"));
+        }
+    }
+
+    private void addPartitions() {
+        ClusterDescription.Examples names = cluster.examples();
+        partitions(Problem.OFFLINE, cluster.offlinePartitions(), "offline", names.offline())
+                .map(offline -> cluster.gaps().awaitsResume()
+                        ? offline.withDetail(", because the metadata was restored")
+                                .withAdvice("start all brokers, then run \"lograft metadata resume\"")
+                        : offline)
+                .ifPresent(this::add);
+        partitions(
+                        Problem.BELOW_MINIMUM,
+                        cluster.belowMinimumPartitions(),
+                        cluster.belowMinimumPartitions() == 1
+                                ? "below its minimum of in-sync replicas and refuses records"
+                                : "below their minimum of in-sync replicas and refuse records",
+                        names.belowMinimum())
+                .ifPresent(this::add);
+        partitions(
+                        Problem.UNDER_REPLICATED,
+                        cluster.underReplicatedPartitions(),
+                        "under-replicated",
+                        names.underReplicated())
+                .ifPresent(this::add);
+    }
+
+    /** One voter in a cluster of three or more brokers may be intended, so it is only a note. */
+    private void addSingleVoter() {
+        if (cluster.voters().size() == 1
+                && cluster.brokers().size() >= 3
+                && cluster.gaps().wantedVoterCount() <= 1) {
+            add(ClusterFinding.ofBrokers(
+                            Problem.SINGLE_VOTER,
+                            cluster.voters(),
+                            brokers(cluster.voters())
+                                    + " is the only voter, so no leader can be elected while it is down")
+                    .withAdvice("run \"lograft metadata add-voter ID\" for two others"));
+        }
+    }
+
+    /** Returns a note if some ACLs can never match. */
+    static List<ClusterFinding> neverMatching(List<AccessEntry> acls) {
+        List<String> unmatched = AccessEntryValidator.neverMatching(acls);
+        String more = unmatched.size() <= 1 ? "" : "; lograft security rules names " + (unmatched.size() - 1) + " more";
+        return unmatched.stream()
+                .limit(1)
+                .map(first -> ClusterFinding.ofCluster(Problem.SECURITY, first + more))
+                .toList();
     }
 
     /**
@@ -117,41 +157,52 @@ public final class ClusterHealthDescriber {
                         .collect(Collectors.joining(", ", "brokers ", " and " + ids.get(last)));
     }
 
-    private static String missingVoters(ClusterDescription cluster, String age) {
+    private ClusterFinding missingVoters() {
         List<Integer> missing = cluster.gaps().missingVoters();
-        String count = "the metadata quorum has " + cluster.voters().size() + " of "
-                + cluster.gaps().wantedVoterCount() + " voters" + age;
+        ClusterFinding count = ClusterFinding.ofBrokers(
+                Problem.VOTER_MISSING,
+                missing,
+                "the metadata quorum has " + cluster.voters().size() + " of "
+                        + cluster.gaps().wantedVoterCount() + " voters");
         if (missing.isEmpty()) {
-            return count + ", and survives no failure (run \"lograft metadata add-voter ID\" for another broker)";
+            return count.withDetail(", and survives no failure")
+                    .withAdvice("run \"lograft metadata add-voter ID\" for another broker");
         }
         boolean isOne = missing.size() == 1;
-        return count + ": " + brokers(missing) + (isOne ? " does" : " do")
-                + " not vote (run \"lograft metadata add-voter " + (isOne ? missing.get(0) + "\"" : "ID\" for each")
-                + ", or correct metadata.voters)";
+        return count.withDetail(": " + brokers(missing) + (isOne ? " does" : " do") + " not vote")
+                .withAdvice("run \"lograft metadata add-voter " + (isOne ? missing.get(0) + "\"" : "ID\" for each")
+                        + ", or correct metadata.voters");
     }
 
-    private static void addVoters(QuorumDescription quorum, List<Integer> down, List<String> findings) {
+    private void addVoters(QuorumDescription quorum, List<Integer> down) {
         for (QuorumDescription.Voter voter : quorum.voters()) {
-            String name = "voter " + voter.brokerId();
-            String replace = "\"lograft metadata replace-voter " + voter.brokerId() + "\"";
             if (voter.hasNewDirectory()) {
-                findings.add(name + " runs with a new metadata directory, and cannot vote (if the old one is lost, run "
-                        + replace + ")");
+                add(voter(voter, "runs with a new metadata directory, and cannot vote")
+                        .withAdvice("if the old one is lost, run \"lograft metadata replace-voter " + voter.brokerId()
+                                + "\""));
             } else if (voter.isSilent() && down.contains(voter.brokerId())) {
-                findings.add(name + " is silent");
+                add(voter(voter, "is silent"));
             } else if (voter.isSilent()) {
-                findings.add(name + " is silent although its broker is live (see that broker's /healthz, and check its"
-                        + " Raft port)");
+                add(voter(voter, "is silent although its broker is live")
+                        .withAdvice("see that broker's /healthz, and check its Raft port"));
             }
             if (voter.isStalled()) {
-                findings.add(name + " is stalled");
+                add(voter(voter, "is stalled"));
             }
         }
         for (QuorumDescription.Clock clock : quorum.wrongClocks()) {
-            findings.add("the clock of broker " + clock.brokerId() + " is "
-                    + Amount.ofSeconds(clock.ahead().abs().toSeconds())
-                    + (clock.ahead().isNegative() ? " behind" : " ahead"));
+            add(ClusterFinding.ofBrokers(
+                    Problem.CLOCK_WRONG,
+                    List.of(clock.brokerId()),
+                    "the clock of broker " + clock.brokerId() + " is "
+                            + Amount.ofSeconds(clock.ahead().abs().toSeconds())
+                            + (clock.ahead().isNegative() ? " behind" : " ahead")));
         }
+    }
+
+    private static ClusterFinding voter(QuorumDescription.Voter voter, String state) {
+        return ClusterFinding.ofBrokers(
+                Problem.VOTER_UNAVAILABLE, List.of(voter.brokerId()), "voter " + voter.brokerId() + " " + state);
     }
 
     /** Ids of the voters that the leader does not hear. */
@@ -162,10 +213,11 @@ public final class ClusterHealthDescriber {
                 .toList();
     }
 
-    private static void addPartitions(int count, String state, List<String> names, String age, List<String> findings) {
-        if (count > 0) {
-            String examples = names.isEmpty() ? "" : " (" + Amount.some(names, count) + ")";
-            findings.add(Amount.present(count, "partition") + " " + state + examples + age);
-        }
+    private static Optional<ClusterFinding> partitions(Problem kind, int count, String state, List<String> names) {
+        String examples = names.isEmpty() ? "" : " (" + Amount.some(names, count) + ")";
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(
+                        ClusterFinding.ofCluster(kind, Amount.present(count, "partition") + " " + state + examples));
     }
 }

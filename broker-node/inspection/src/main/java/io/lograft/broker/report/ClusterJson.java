@@ -86,7 +86,7 @@ public final class ClusterJson {
         return isFenced ? "fenced" : isDraining ? "draining" : "live";
     }
 
-    public static Partition partition(TopicDescription topic, TopicDescription.Partition partition) {
+    public static Partition partition(TopicDescription.Partition partition, List<ClusterFinding> findings) {
         Optional<TopicDescription.Log> log = partition.log();
         return new Partition(
                 partition.number(),
@@ -103,7 +103,7 @@ public final class ClusterJson {
                 log.map(TopicDescription.Log::sizeBytes),
                 SentinelOptionals.ifNegative(partition.lastUncleanEpoch()),
                 partition.reassignment(),
-                state(topic, partition),
+                state(partition, findings),
                 log.flatMap(TopicDescription.Log::remote)
                         .map(remote -> new Uploads(
                                 remote.localStart(),
@@ -123,13 +123,10 @@ public final class ClusterJson {
                 .isPresent();
     }
 
-    /** The health of a partition, and what has happened to it. */
-    public static String state(TopicDescription topic, TopicDescription.Partition partition) {
-        String health = partition.isOffline()
-                ? "offline"
-                : topic.isBelowMinimum(partition)
-                        ? "below-minimum"
-                        : partition.isUnderReplicated() ? "under-replicated" : "ok";
+    /** Sums up a partition's findings, and says what has happened to it. */
+    public static String state(TopicDescription.Partition partition, List<ClusterFinding> findings) {
+        String health = PartitionStateWords.of(
+                findings.stream().map(ClusterFinding::kind).toList());
         String unclean = partition.lastUncleanEpoch() < 0 ? "" : ", unclean epoch " + partition.lastUncleanEpoch();
         String moving = partition
                 .reassignment()

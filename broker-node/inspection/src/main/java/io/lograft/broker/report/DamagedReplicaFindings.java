@@ -1,28 +1,40 @@
 package io.lograft.broker.report;
 
-import io.lograft.client.Admin;
+import io.lograft.client.ClusterHealth;
 import io.lograft.client.Operations.DamagedReplica;
-import io.lograft.client.group.GroupDescription;
+import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
-import io.lograft.model.TopicPartition;
+import io.lograft.model.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reports corrupt replicas that are not repaired yet, as findings for the cluster, a partition or a group. Pure, except
- * for {@link #fetch}.
- */
-record DamagedReplicaFindings(List<DamagedReplica> damaged) {
+/** Reports the corrupt replicas that are not repaired yet, as one finding for the cluster and one for each range. Pure. */
+final class DamagedReplicaFindings {
     private static final String START_PEERS = "if a broker with another replica is down, start it";
 
-    static DamagedReplicaFindings fetch(Admin admin) {
-        return new DamagedReplicaFindings(
-                HealthReport.tryQuery(admin.operations()::damagedReplicas).orElse(List.of()));
+    private DamagedReplicaFindings() {}
+
+    /** {@code topics} tell the leaders. Damage in another topic is worded like that of a follower. */
+    static List<ClusterFinding> of(ClusterHealth health, List<TopicDescription> topics) {
+        List<ClusterFinding> findings = new ArrayList<>();
+        if (!health.damaged().isEmpty()) {
+            findings.add(summary(health.damaged())
+                    .withSince(Optional.ofNullable(health.since().get(Problem.DAMAGED))));
+        }
+        for (DamagedReplica one : health.damaged()) {
+            Finding explained = isAtLeader(one, topics)
+                    ? atLeader(one)
+                    : new Finding("has a damaged replica on " + location(one), START_PEERS);
+            findings.add(ClusterFinding.ofPartition(Problem.DAMAGED, one.partition(), explained)
+                    .at(one.brokerId())
+                    .below(one.endOffset()));
+        }
+        return findings;
     }
 
-    /** One sentence for all replicas; empty if none is damaged. */
-    Optional<String> summary() {
+    private static ClusterFinding summary(List<DamagedReplica> damaged) {
         List<String> locations = damaged.stream()
                 .map(one -> one.partition() + " on " + location(one))
                 .sorted()
@@ -34,34 +46,26 @@ record DamagedReplicaFindings(List<DamagedReplica> damaged) {
         String lasting = damaged.stream()
                 .filter(DamagedReplica::isUnavailable)
                 .findFirst()
-                .map(one -> ", and no intact copy has been found: see " + explainCommand(one))
+                .map(one -> ", and no intact copy has been found: see lograft partition explain " + arguments(one))
                 .orElse("");
-        return locations.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Amount.present(replicaCount, "replica") + " damaged, and not repaired yet ("
-                        + Amount.some(locations) + ")" + lasting);
+        return ClusterFinding.ofBrokers(
+                        Problem.DAMAGED,
+                        damaged.stream()
+                                .map(DamagedReplica::brokerId)
+                                .distinct()
+                                .sorted()
+                                .toList(),
+                        Amount.present(replicaCount, "replica") + " damaged, and not repaired yet ("
+                                + Amount.some(locations) + ")")
+                .withDetail(lasting);
     }
 
-    List<Finding> ofPartition(TopicPartition partition, int leader) {
-        return damaged.stream()
-                .filter(one -> one.partition().equals(partition))
-                .map(one -> one.brokerId() == leader
-                        ? atLeader(one)
-                        : new Finding("has a damaged replica on " + location(one), START_PEERS))
-                .toList();
-    }
-
-    /** Returns findings for the damaged offsets that the group has not yet consumed past. */
-    List<Finding> ofGroup(GroupDescription group) {
-        return damaged.stream()
-                .filter(one -> group.partitions().stream()
-                        .anyMatch(read -> read.topicPartition().equals(one.partition())
-                                && read.committed().orElse(0) < one.endOffset()))
-                .map(one -> new Finding(
-                        "has yet to pass damage in " + one.partition() + " on " + location(one),
-                        explainCommand(one),
-                        List.of(one.partition())))
-                .toList();
+    private static boolean isAtLeader(DamagedReplica one, List<TopicDescription> topics) {
+        return topics.stream()
+                .filter(topic -> topic.name().equals(one.partition().topic()))
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition ->
+                        partition.number() == one.partition().partition() && partition.leader() == one.brokerId());
     }
 
     private static Finding atLeader(DamagedReplica one) {
@@ -75,10 +79,6 @@ record DamagedReplicaFindings(List<DamagedReplica> damaged) {
                 : new Finding(
                         what + ", so readers and new replicas wait there for the repair",
                         START_PEERS + "; if the damage stays, see what is lost: " + giveUp + " --dry-run");
-    }
-
-    private static String explainCommand(DamagedReplica one) {
-        return "lograft partition explain " + arguments(one);
     }
 
     private static String arguments(DamagedReplica one) {

@@ -1,30 +1,80 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.Admin;
-import io.lograft.client.BrokerFencing;
-import io.lograft.client.ClusterDescription;
-import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.group.GroupDescription;
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Queries the cluster to diagnose a consumer group or a partition, for the {@code explain} commands and the web
- * console. Its calls block.
+ * Diagnoses a consumer group, a queue or a partition, for the {@code explain} commands and the web console. It takes from the
+ * {@link ClusterFindings} those that affect the subject, and adds what is up to the application. Its calls block.
  */
 public record ExplainFindingsCollector(Admin admin) {
+    private static final Set<Problem> OF_READERS =
+            EnumSet.of(Problem.DAMAGED, Problem.REMOTE_OBJECT_LOST, Problem.LEADER_NOT_SERVING, Problem.READS_FAILING);
 
     /** Compares two samples of a group, between which {@code passed} has gone by. */
     public List<Finding> ofGroup(GroupDescription before, GroupDescription now, Duration passed) {
         List<Finding> findings = new ArrayList<>(new TransactionFindingsCollector(admin).aboutGroup(now, passed));
-        findings.addAll(DamagedReplicaFindings.fetch(admin).ofGroup(now));
+        ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopics(List.of());
+        findings.addAll(atCoordinator(ofCluster, now.coordinator().brokerId()));
+        for (GroupDescription.Partition partition : now.partitions()) {
+            findings.addAll(ofReader(
+                    ofCluster, partition.topicPartition(), partition.committed().orElse(0), OF_READERS::contains));
+        }
         findings.addAll(GroupFindings.of(before, now, passed, starts(now)));
         return findings;
+    }
+
+    /** Diagnoses a queue from its description. */
+    public List<Finding> ofQueue(QueueDescription queue, long nowMs) {
+        ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopics(List.of());
+        List<Finding> findings = new ArrayList<>(atCoordinator(ofCluster, queue.coordinator()));
+        for (QueueDescription.Progress partition : queue.partitions()) {
+            findings.addAll(ofReader(
+                    ofCluster,
+                    partition.partition(),
+                    partition.startOffset(),
+                    kind -> OF_READERS.contains(kind) || kind == Problem.QUEUES_FAILING));
+        }
+        findings.addAll(QueueFindings.of(queue, nowMs));
+        return findings;
+    }
+
+    private static List<Finding> atCoordinator(ClusterFindings ofCluster, int coordinator) {
+        return ofCluster.problems().stream()
+                .filter(finding -> finding.kind() == Problem.GROUPS_FAILING
+                        && finding.brokers().contains(coordinator))
+                .map(finding -> explained(finding, ofCluster))
+                .toList();
+    }
+
+    /** Returns the findings of a partition that a reader at this offset has not passed yet. */
+    private static List<Finding> ofReader(
+            ClusterFindings ofCluster, TopicPartition partition, long offset, Predicate<Problem> matters) {
+        return ofCluster.ofPartition(partition).stream()
+                .filter(finding -> matters.test(finding.kind()) && offset < finding.endOffset())
+                .map(finding -> new Finding(
+                        "reads " + partition + ", which "
+                                + explained(finding, ofCluster).what(),
+                        "lograft partition explain " + partition.topic() + " " + partition.partition(),
+                        List.of(partition)))
+                .toList();
+    }
+
+    private static Finding explained(ClusterFinding finding, ClusterFindings ofCluster) {
+        Finding plain = finding.explained(ofCluster.now());
+        return finding.partition().isPresent() ? plain : new Finding("may be affected: " + plain.what(), plain.next());
     }
 
     /** Returns the log start offsets of the partitions whose leaders respond. The others get a separate finding. */
@@ -39,34 +89,15 @@ public record ExplainFindingsCollector(Admin admin) {
     /** The findings by the numbers of the partitions, which come from {@link Admin#describeReplicas}. */
     public Map<Integer, List<Finding>> ofPartitions(
             TopicDescription topic, List<TopicDescription.Partition> partitions) {
-        ClusterDescription cluster = admin.describeCluster();
-        List<BrokerFencing> fencing = admin.describeFencing();
-        Map<Integer, List<Finding>> ofStorage = ofStorage(topic);
-        Map<Integer, List<Finding>> ofBalance = BalanceFindings.fetchStatus(admin, cluster, topic.name())
-                .map(BalanceFindings::byPartition)
-                .orElse(Map.of());
-        DamagedReplicaFindings damage = DamagedReplicaFindings.fetch(admin);
+        ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopicWithCauses(topic);
         Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
         for (TopicDescription.Partition partition : partitions) {
-            List<Finding> findings = new ArrayList<>(
-                    damage.ofPartition(new TopicPartition(topic.name(), partition.number()), partition.leader()));
-            findings.addAll(PartitionFindings.of(topic, partition, cluster, fencing));
-            findings.addAll(ofBalance.getOrDefault(partition.number(), List.of()));
+            List<Finding> findings = new ArrayList<>();
+            ofCluster
+                    .affecting(new TopicPartition(topic.name(), partition.number()), partition.leader())
+                    .forEach(finding -> findings.add(explained(finding, ofCluster)));
             findings.addAll(new TransactionFindingsCollector(admin).aboutPartition(topic.name(), partition));
-            findings.addAll(ofStorage.getOrDefault(partition.number(), List.of()));
             byNumber.put(partition.number(), findings);
-        }
-        return byNumber;
-    }
-
-    private Map<Integer, List<Finding>> ofStorage(TopicDescription topic) {
-        Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
-        if (RemoteStorageFindings.usesStore(topic)) {
-            StorageStatus status = admin.storage().status(topic.name());
-            status.topics().stream()
-                    .flatMap(stored -> stored.partitions().stream())
-                    .forEach(partition ->
-                            byNumber.put(partition.number(), RemoteStorageFindings.ofPartition(status, partition)));
         }
         return byNumber;
     }

@@ -7,6 +7,8 @@ import io.lograft.client.TopicDescription.Partition;
 import io.lograft.client.TopicDescription.Reassignment;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.Problem;
+import io.lograft.model.TopicPartition;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +22,7 @@ final class PartitionFindings {
     private final Partition partition;
     private final ClusterDescription cluster;
     private final List<BrokerFencing> fencing;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<ClusterFinding> findings = new ArrayList<>();
 
     private PartitionFindings(
             TopicDescription topic, Partition partition, ClusterDescription cluster, List<BrokerFencing> fencing) {
@@ -33,10 +35,10 @@ final class PartitionFindings {
     /**
      * The partition's problems, the worst first.
      *
-     * @param partition with the states of its replicas
-     * @param fencing which brokers take part, and why others do not
+     * @param partition with the states of its replicas, if the findings are to say how far those are behind
+     * @param fencing why brokers are fenced; may be empty
      */
-    static List<Finding> of(
+    static List<ClusterFinding> of(
             TopicDescription topic, Partition partition, ClusterDescription cluster, List<BrokerFencing> fencing) {
         PartitionFindings findings = new PartitionFindings(topic, partition, cluster, fencing);
         if (partition.isOffline()) {
@@ -45,7 +47,9 @@ final class PartitionFindings {
             findings.addRefusal();
             partition.isr().forEach(findings::addIfSick);
         }
-        partition.settledReplicas().stream()
+        partition.replicas().stream()
+                .filter(broker -> partition.isUnderReplicated()
+                        || partition.settledReplicas().contains(broker))
                 .filter(broker -> !partition.isr().contains(broker))
                 .filter(broker -> !partition
                         .reassignment()
@@ -55,80 +59,102 @@ final class PartitionFindings {
                 .forEach(findings::addMissing);
         partition.reassignment().ifPresent(findings::addMove);
         if (partition.lastUncleanEpoch() >= 0 && partition.lastUncleanEpoch() == partition.leaderEpoch()) {
-            findings.findings.add(Finding.withoutAdvice(
-                    "has a leader that may lack acknowledged records, because an operator elected it uncleanly"));
+            findings.add(
+                    Problem.UNCLEAN_LEADER,
+                    Finding.withoutAdvice(
+                            "has a leader that may lack acknowledged records, because an operator elected it uncleanly"));
         }
         return findings.findings;
+    }
+
+    private void add(Problem kind, Finding explained) {
+        findings.add(ClusterFinding.ofPartition(kind, new TopicPartition(topic.name(), partition.number()), explained));
     }
 
     private void addOffline() {
         List<Integer> candidates = Stream.concat(partition.isr().stream(), partition.eligible().stream())
                 .distinct()
-                .filter(id -> fencing.stream().noneMatch(broker -> broker.brokerId() == id && !broker.isFenced()))
+                .filter(id -> broker(id).stream().allMatch(ClusterDescription.Broker::isFenced))
                 .toList();
         String election =
                 "lograft topic elect-leader " + topic.name() + " --partition " + partition.number() + " --unclean";
         if (candidates.isEmpty()) {
-            findings.add(new Finding(
-                    "has no leader: no replica that can lead is known to have all acknowledged records",
-                    "look for a failed disk or a lost replica in the logs of its brokers; if a log does not open, stop its broker"
-                            + " and run lograft log repair; then accept a possible loss: " + election));
+            add(
+                    Problem.OFFLINE,
+                    new Finding(
+                            "has no leader: no replica that can lead is known to have all acknowledged records",
+                            "look for a failed disk or a lost replica in the logs of its brokers; if a log does not open, stop its broker"
+                                    + " and run lograft log repair; then accept a possible loss: " + election));
             return;
         }
-        findings.add(new Finding(
-                "has no leader: neither reads nor writes are served until broker " + Amount.some(candidates)
-                        + " is back, which " + (candidates.size() == 1 ? "has" : "have")
-                        + " all acknowledged records",
-                "start " + (candidates.size() == 1 ? "it" : "one of them")
-                        + "; if that is impossible, accept the loss: " + election));
+        add(
+                Problem.OFFLINE,
+                new Finding(
+                        "has no leader: neither reads nor writes are served until broker " + Amount.some(candidates)
+                                + " is back, which " + (candidates.size() == 1 ? "has" : "have")
+                                + " all acknowledged records",
+                        "start " + (candidates.size() == 1 ? "it" : "one of them")
+                                + "; if that is impossible, accept the loss: " + election));
     }
 
     private void addRefusal() {
         if (topic.isBelowMinimum(partition)) {
             int minimum = Integer.parseInt(
                     topic.configs().getOrDefault(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), "1"));
-            findings.add(new Finding(
-                    "refuses records with acks=all: " + partition.isr().size() + " of its replicas "
-                            + (partition.isr().size() == 1 ? "is" : "are") + " in sync, and min.insync.replicas is "
-                            + minimum,
-                    "bring one of the missing replicas back, see below"));
+            add(
+                    Problem.BELOW_MINIMUM,
+                    new Finding(
+                            "refuses records with acks=all: " + partition.isr().size() + " of its replicas "
+                                    + (partition.isr().size() == 1 ? "is" : "are")
+                                    + " in sync, and min.insync.replicas is "
+                                    + minimum,
+                            "bring one of the missing replicas back, see below"));
         }
         broker(partition.leader())
                 .filter(leader -> leader.fullDirectories() > 0)
-                .ifPresent(leader -> findings.add(new Finding(
-                        "is led by broker " + leader.id() + ", which has a full disk and may refuse records",
-                        "free space there")));
+                .ifPresent(leader -> add(
+                        Problem.DIRECTORY_FULL,
+                        new Finding(
+                                "is led by broker " + leader.id() + ", which has a full disk and may refuse records",
+                                "free space there")));
     }
 
     private void addIfSick(int id) {
         String role = id == partition.leader() ? "is led by broker " : "has an in-sync replica at broker ";
         broker(id)
                 .flatMap(broker -> SickBrokerFindings.explain(role + id, broker))
-                .ifPresent(findings::add);
+                .ifPresent(sick -> add(Problem.BROKER_SICK, sick));
     }
 
     private void addMissing(int id) {
-        Optional<BrokerFencing> state =
-                fencing.stream().filter(broker -> broker.brokerId() == id).findFirst();
+        add(partition.isUnderReplicated() ? Problem.UNDER_REPLICATED : Problem.MOVING, missingReplica(id));
+    }
+
+    private Finding missingReplica(int id) {
         String replica = "lacks its replica at broker " + id;
-        if (state.isEmpty()) {
-            findings.add(new Finding(
+        ClusterDescription.Broker broker = broker(id).orElse(null);
+        if (broker == null) {
+            return new Finding(
                     replica + ", which has never registered or was forgotten",
-                    "give it other replicas: lograft partition reassign plan --topic " + topic.name()));
-        } else if (state.get().isFenced()) {
-            String since = state.get()
-                    .since()
-                    .map(time -> " since " + time.truncatedTo(ChronoUnit.SECONDS))
-                    .orElse("");
-            findings.add(new Finding(
-                    replica + ", which has been fenced" + since + reason(state.get()), "start that broker"));
-        } else if (state.get().isDraining()) {
-            findings.add(Finding.withoutAdvice(replica + ", which is being stopped"));
-        } else {
-            findings.add(broker(id)
-                    .flatMap(broker -> SickBrokerFindings.explain(replica, broker))
-                    .orElseGet(() -> behind(id, replica)));
+                    "give it other replicas: lograft partition reassign plan --topic " + topic.name());
         }
+        if (broker.isFenced()) {
+            String why = fencing.stream()
+                    .filter(state -> state.brokerId() == id && state.isFenced())
+                    .findFirst()
+                    .map(state -> since(state) + reason(state))
+                    .orElse("");
+            return new Finding(replica + ", which has been fenced" + why, "start that broker");
+        }
+        return broker.isDraining()
+                ? Finding.withoutAdvice(replica + ", which is being stopped")
+                : SickBrokerFindings.explain(replica, broker).orElseGet(() -> behind(id, replica));
+    }
+
+    private static String since(BrokerFencing broker) {
+        return broker.since()
+                .map(time -> " since " + time.truncatedTo(ChronoUnit.SECONDS))
+                .orElse("");
     }
 
     private static String reason(BrokerFencing broker) {
@@ -174,7 +200,8 @@ final class PartitionFindings {
                 .sum();
         String what = "is being reassigned to brokers " + Amount.some(move.targetReplicas()) + ": " + megabytes(bytes)
                 + " MB are missing";
-        findings.add(
+        add(
+                Problem.MOVING,
                 move.throttleBytesPerSecond() == 0
                         ? Finding.withoutAdvice(what)
                         : new Finding(

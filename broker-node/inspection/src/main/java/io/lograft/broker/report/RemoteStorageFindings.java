@@ -4,12 +4,15 @@ import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.Problem;
+import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Diagnoses remote storage for operators: a missing or failing object store, and lagging uploads or backups. Pure. */
@@ -21,28 +24,45 @@ public final class RemoteStorageFindings {
 
     private RemoteStorageFindings() {}
 
-    /** Returns one sentence for each problem of the cluster's remote storage. */
-    public static List<String> ofCluster(StorageStatus status, Instant now) {
-        List<String> findings = new ArrayList<>();
+    /** Returns the problems of the cluster's remote storage. */
+    public static List<ClusterFinding> ofCluster(StorageStatus status, Instant now) {
+        List<ClusterFinding> findings = new ArrayList<>();
         List<StorageStatus.Broker> without = only(status, broker -> status.isUsed() && lacksStore(broker));
         if (!without.isEmpty()) {
-            findings.add("topics use remote storage, but remote.storage.url is not set on " + names(without));
+            findings.add(ClusterFinding.ofBrokers(
+                    Problem.REMOTE_STORAGE_FAILING,
+                    ids(without),
+                    "topics use remote storage, but remote.storage.url is not set on " + names(without)));
         }
         List<StorageStatus.Broker> failing = only(status, RemoteStorageFindings::isFailing);
         failing.stream()
                 .min(Comparator.comparing(broker -> broker.failingSince().orElseThrow()))
-                .ifPresent(first -> findings.add("remote storage has been failing at " + names(failing) + " for "
-                        + age(first.failingSince().orElseThrow(), now) + cause(first.lastFailure())));
+                .ifPresent(first -> findings.add(ClusterFinding.ofBrokers(
+                                Problem.REMOTE_STORAGE_FAILING,
+                                ids(failing),
+                                "remote storage has been failing at " + names(failing) + " for "
+                                        + age(first.failingSince().orElseThrow(), now))
+                        .withSince(first.failingSince())
+                        .withDetail(cause(first.lastFailure()))));
         List<StorageStatus.Broker> behind = only(status, broker -> isBehind(broker.behind()));
         behind.stream()
                 .map(StorageStatus.Broker::behind)
                 .max(Comparator.naturalOrder())
-                .ifPresent(longest -> findings.add("the uploads of " + names(behind) + " are "
-                        + Amount.ofSeconds(longest.toSeconds()) + " behind"));
-        if (isBehind(status.backups().behind())) {
-            findings.add("the backups of metadata or offsets are "
-                    + Amount.ofSeconds(status.backups().behind().toSeconds()) + " behind"
-                    + status.backups().obstacle().map(why -> ", because " + why).orElse(""));
+                .ifPresent(longest -> findings.add(ClusterFinding.ofBrokers(
+                                Problem.UPLOADS_BEHIND,
+                                ids(behind),
+                                "the uploads of " + names(behind) + " are " + Amount.ofSeconds(longest.toSeconds())
+                                        + " behind")
+                        .withSince(Optional.of(now.minus(longest)))));
+        StorageStatus.BackupTimes backups = status.backups();
+        if (isBehind(backups.behind())) {
+            findings.add(ClusterFinding.ofCluster(
+                            Problem.BACKUPS_BEHIND,
+                            "the backups of metadata or offsets are "
+                                    + Amount.ofSeconds(backups.behind().toSeconds()) + " behind")
+                    .withSince(Optional.of(now.minus(backups.behind())))
+                    .withDetail(
+                            backups.obstacle().map(why -> ", because " + why).orElse("")));
         }
         return findings;
     }
@@ -57,28 +77,45 @@ public final class RemoteStorageFindings {
                                 .isPresent());
     }
 
-    /** Returns what blocks a partition's uploads or remote reads. */
-    static List<Finding> ofPartition(StorageStatus status, StorageStatus.Partition partition) {
-        List<Finding> findings = new ArrayList<>();
+    /** Returns what blocks the uploads or remote reads of each partition in the status. */
+    static List<ClusterFinding> ofPartitions(StorageStatus status) {
+        return status.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .flatMap(partition -> ofPartition(status, topic.name(), partition).stream()))
+                .toList();
+    }
+
+    private static List<ClusterFinding> ofPartition(
+            StorageStatus status, String topic, StorageStatus.Partition partition) {
+        List<ClusterFinding> findings = new ArrayList<>();
+        BiConsumer<Problem, Finding> add = (kind, explained) -> findings.add(
+                ClusterFinding.ofPartition(kind, new TopicPartition(topic, partition.number()), explained));
         for (StorageStatus.Broker leader : only(status, broker -> broker.id() == partition.leader())) {
             String led = "is led by broker " + leader.id();
             if (lacksStore(leader)) {
-                findings.add(new Finding(
-                        led + ", which has no remote storage: it can neither upload records nor read uploaded ones",
-                        "set remote.storage.url there, and restart the broker"));
+                add.accept(
+                        Problem.REMOTE_STORAGE_FAILING,
+                        new Finding(
+                                led
+                                        + ", which has no remote storage: it can neither upload records nor read uploaded ones",
+                                "set remote.storage.url there, and restart the broker"));
             } else if (isFailing(leader)) {
-                findings.add(
+                add.accept(
+                        Problem.REMOTE_STORAGE_FAILING,
                         new Finding(led + ", whose remote storage is failing" + cause(leader.lastFailure()), CHECK));
             }
         }
         partition
                 .atLeader()
                 .filter(leader -> isBehind(leader.behind()))
-                .ifPresent(leader -> findings.add(new Finding(
-                        "is " + Amount.ofSeconds(leader.behind().toSeconds()) + " behind with its uploads, and keeps "
-                                + Amount.of(partition.waitingRecords(), "record") + " on the disks until then"
-                                + cause(leader.lastFailure()),
-                        CHECK + "; if it passes, see remote.storage.upload.max.bytes.per.second")));
+                .ifPresent(leader -> add.accept(
+                        Problem.UPLOADS_BEHIND,
+                        new Finding(
+                                "is " + Amount.ofSeconds(leader.behind().toSeconds())
+                                        + " behind with its uploads, and keeps "
+                                        + Amount.of(partition.waitingRecords(), "record") + " on the disks until then"
+                                        + cause(leader.lastFailure()),
+                                CHECK + "; if it passes, see remote.storage.upload.max.bytes.per.second")));
         return findings;
     }
 
@@ -104,8 +141,11 @@ public final class RemoteStorageFindings {
     }
 
     private static String names(List<StorageStatus.Broker> brokers) {
-        return ClusterHealthDescriber.brokers(
-                brokers.stream().map(StorageStatus.Broker::id).toList());
+        return ClusterHealthDescriber.brokers(ids(brokers));
+    }
+
+    private static List<Integer> ids(List<StorageStatus.Broker> brokers) {
+        return brokers.stream().map(StorageStatus.Broker::id).sorted().toList();
     }
 
     private static String cause(Optional<StorageStatus.Incident> failure) {

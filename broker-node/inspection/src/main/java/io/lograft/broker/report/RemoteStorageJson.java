@@ -93,7 +93,9 @@ public final class RemoteStorageJson {
     public static Stores stores(StorageStatus status, Instant now) {
         StorageStatus.BackupTimes backups = status.backups();
         return new Stores(
-                RemoteStorageFindings.ofCluster(status, now),
+                RemoteStorageFindings.ofCluster(status, now).stream()
+                        .map(ClusterFinding::sentence)
+                        .toList(),
                 status.brokers().stream().map(RemoteStorageJson::broker).toList(),
                 status.silentBrokers(),
                 new Backups(backups.metadataSaved(), backups.offsetsSaved(), backups.behind(), backups.obstacle()));

@@ -109,7 +109,8 @@ class ClusterHealthDescriberTest {
     void saysHowLongATroubleHasLasted() {
         Map<Problem, Duration> ages = Map.of(Problem.OFFLINE, Duration.ofMinutes(7));
 
-        assertThat(ClusterHealthDescriber.findings(cluster(2, 2, 2, NONE), Optional.empty(), ages))
+        assertThat(Snapshots.findings(cluster(2, 2, 2, NONE), Optional.empty(), ages)
+                        .sentences())
                 .contains("2 partitions are offline for 7 min", "2 partitions are under-replicated");
     }
 
@@ -146,8 +147,9 @@ class ClusterHealthDescriberTest {
         ClusterDescription three =
                 with(List.of(1), 0, new Gaps(1, List.of(), List.of(), false), broker, broker, broker);
         assertThat(troubles(three, Optional.empty())).isEmpty();
-        assertThat(ClusterHealthDescriber.singleVoterNote(three))
-                .get()
+        assertThat(Snapshots.findings(three, Optional.empty(), Map.of()).notes())
+                .extracting(ClusterFinding::sentence)
+                .singleElement()
                 .asString()
                 .startsWith("broker 1 is the only voter");
     }
@@ -180,6 +182,6 @@ class ClusterHealthDescriberTest {
     }
 
     private static List<String> troubles(ClusterDescription cluster, Optional<QuorumDescription> quorum) {
-        return ClusterHealthDescriber.findings(cluster, quorum, Map.of());
+        return Snapshots.findings(cluster, quorum, Map.of()).sentences();
     }
 }

@@ -48,13 +48,25 @@ class PartitionFindingsTest {
         ClusterDescription cluster = new ClusterDescription("c", 1, 1, brokers, 2, 9, List.of(1), 1, 1, 0, 0);
         List<BrokerFencing> fencing = List.of(fencing(1, false), fencing(2, false), fencing(3, isThirdFenced));
         return PartitionFindings.of(topic, partition, cluster, fencing).stream()
+                .map(finding -> finding.explained(Snapshots.NOW))
                 .map(finding -> finding.what() + (finding.next().isEmpty() ? "" : " -> " + finding.next()))
                 .toList();
     }
 
     private ClusterDescription.Broker broker(int id, int fullDirectories) {
         return new ClusterDescription.Broker(
-                id, "host-" + id, 7400, false, 5, true, id == 1, 1, 1, false, offlineDisks, fullDirectories);
+                id,
+                "host-" + id,
+                7400,
+                id == 3 && isThirdFenced,
+                5,
+                true,
+                id == 1,
+                1,
+                1,
+                false,
+                offlineDisks,
+                fullDirectories);
     }
 
     private static BrokerFencing fencing(int id, boolean isFenced) {
@@ -131,6 +143,14 @@ class PartitionFindingsTest {
         assertThat(explained(partition(1, List.of(1, 2), Optional.of(move), -1)))
                 .containsExactly("is being reassigned to brokers 2, 3: 50 MB are missing, and 5 MB a second are"
                         + " allowed at most -> to speed it up, execute the same plan again with a higher --throttle");
+    }
+
+    @Test
+    void aReplicaThatIsLeavingStillCountsAsMissing() {
+        TopicDescription.Reassignment move = new TopicDescription.Reassignment(List.of(1, 2, 3), List.of(1, 2), 0);
+
+        assertThat(explained(partition(1, List.of(1, 2), Optional.of(move), -1)).getFirst())
+                .startsWith("lacks its replica at broker 3");
     }
 
     @Test

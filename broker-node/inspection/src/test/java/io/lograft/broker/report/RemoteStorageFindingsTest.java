@@ -28,10 +28,15 @@ final class RemoteStorageFindingsTest {
         return new StorageStatus(isUsed, List.of(brokers), List.of(), List.of(), List.of());
     }
 
+    private static List<String> sentences(StorageStatus status, Instant now) {
+        return RemoteStorageFindings.ofCluster(status, now).stream()
+                .map(finding -> finding.sentence(now))
+                .toList();
+    }
+
     @Test
     void aPastFailureAShortWaitAndAnUnneededStoreAreNoTrouble() {
-        assertThat(RemoteStorageFindings.ofCluster(
-                        status(false, broker(1, "s3://b", false, 4), broker(2, "", false, 0)), NOW))
+        assertThat(sentences(status(false, broker(1, "s3://b", false, 4), broker(2, "", false, 0)), NOW))
                 .isEmpty();
     }
 
@@ -40,7 +45,7 @@ final class RemoteStorageFindingsTest {
         var backups = new StorageStatus.BackupTimes(Optional.empty(), Optional.empty(), Duration.ofMinutes(7));
         var broker = new StorageStatus.Broker(1, "s3://b", FAILURE, Optional.empty(), Duration.ZERO, backups);
 
-        assertThat(RemoteStorageFindings.ofCluster(status(true, broker), NOW))
+        assertThat(sentences(status(true, broker), NOW))
                 .containsExactly("the backups of metadata or offsets are 7 min behind");
     }
 
@@ -53,7 +58,7 @@ final class RemoteStorageFindingsTest {
                 Optional.of("a transaction is open in orders-0"));
         var writer = new StorageStatus.Broker(2, "s3://b", FAILURE, Optional.empty(), Duration.ZERO, backups);
 
-        assertThat(RemoteStorageFindings.ofCluster(status(true, broker(1, "s3://b", false, 0), writer), NOW))
+        assertThat(sentences(status(true, broker(1, "s3://b", false, 0), writer), NOW))
                 .singleElement()
                 .asString()
                 .endsWith("7 min behind, because a transaction is open in orders-0");
@@ -64,7 +69,7 @@ final class RemoteStorageFindingsTest {
         StorageStatus status =
                 status(true, broker(1, "s3://b", true, 7), broker(2, "s3://b", true, 0), broker(3, "", true, 9));
 
-        assertThat(RemoteStorageFindings.ofCluster(status, NOW))
+        assertThat(sentences(status, NOW))
                 .containsExactly(
                         "topics use remote storage, but remote.storage.url is not set on broker 3",
                         "remote storage has been failing at brokers 1 and 2 for 60 s (wrong key)",
@@ -79,9 +84,13 @@ final class RemoteStorageFindingsTest {
                 new StorageStatus.Uploaded(0, 80, 8_000, false, Optional.empty()),
                 Optional.of(new StorageStatus.Leader(0, 60, 100, 4_000, Duration.ofMinutes(6), Optional.empty())));
 
-        assertThat(RemoteStorageFindings.ofPartition(
-                        status(true, broker(1, "", false, 0), broker(2, "s3://b", true, 6)), partition))
-                .extracting(Finding::what)
+        assertThat(RemoteStorageFindings.ofPartitions(new StorageStatus(
+                        true,
+                        List.of(broker(1, "", false, 0), broker(2, "s3://b", true, 6)),
+                        List.of(),
+                        List.of(new StorageStatus.Topic("orders", true, List.of(partition))),
+                        List.of())))
+                .extracting(ClusterFinding::what)
                 .containsExactly(
                         "is led by broker 2, whose remote storage is failing (wrong key)",
                         "is 6 min behind with its uploads, and keeps 20 records on the disks until then");

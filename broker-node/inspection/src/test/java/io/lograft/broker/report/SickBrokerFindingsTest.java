@@ -48,15 +48,19 @@ class SickBrokerFindingsTest {
         TopicDescription topic = new TopicDescription(
                 "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "1"), false);
         BrokerFencing live = new BrokerFencing(3, "host:7400", 5, false, false, "", Optional.empty(), 1, 1);
-        return PartitionFindings.of(topic, partition, cluster(stage), List.of(live));
+        return PartitionFindings.of(topic, partition, cluster(stage), List.of(live)).stream()
+                .map(finding -> finding.explained(Snapshots.NOW))
+                .toList();
     }
 
     @Test
     void healthGivesTheAgeOfASicknessButNotOfAProbation() {
         Map<Problem, Duration> ages = Map.of(Problem.BROKER_SICK, Duration.ofSeconds(16));
-        assertThat(ClusterHealthDescriber.findings(cluster("excluded"), Optional.empty(), ages))
+        assertThat(Snapshots.findings(cluster("excluded"), Optional.empty(), ages)
+                        .sentences())
                 .containsExactly(SICK + ", for 16 s");
-        assertThat(ClusterHealthDescriber.findings(cluster("probation"), Optional.empty(), ages))
+        assertThat(Snapshots.findings(cluster("probation"), Optional.empty(), ages)
+                        .sentences())
                 .containsExactly(SICK);
     }
 

@@ -25,6 +25,7 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
     private static final Missing NONE_MISSING = new Missing("", 0);
 
     private final PublishInFlightLimiter bytes;
+    private final ForwardedRequestTracker forwarded;
     private final Lograft cluster;
     private final Sender sender;
     private final Runnable closer;
@@ -42,6 +43,7 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
 
     private EmbeddedSdkPublishWriter(
             PublishInFlightLimiter bytes,
+            ForwardedRequestTracker forwarded,
             Lograft cluster,
             Sender sender,
             Runnable closer,
@@ -50,15 +52,18 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
         this.partitions = partitions;
         this.isNamed = isNamed;
         this.bytes = bytes;
+        this.forwarded = forwarded.forStream();
         this.cluster = cluster;
         this.sender = sender;
         this.closer = closer;
     }
 
     /** Creates a writer on the producer that all unnamed streams share. */
-    static EmbeddedSdkPublishWriter plain(PublishInFlightLimiter bytes, Lograft cluster, Producer shared) {
+    static EmbeddedSdkPublishWriter plain(
+            PublishInFlightLimiter bytes, ForwardedRequestTracker forwarded, Lograft cluster, Producer shared) {
         return new EmbeddedSdkPublishWriter(
                 bytes,
+                forwarded,
                 cluster,
                 (record, sequence, callback) -> shared.send(record, callback),
                 () -> {},
@@ -68,7 +73,11 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
 
     /** Creates a writer on a dedicated named producer, which is closed with the writer. */
     static EmbeddedSdkPublishWriter named(
-            PublishInFlightLimiter bytes, Lograft cluster, NamedProducer own, Runnable afterClosing) {
+            PublishInFlightLimiter bytes,
+            ForwardedRequestTracker forwarded,
+            Lograft cluster,
+            NamedProducer own,
+            Runnable afterClosing) {
         Runnable closer = () -> {
             try {
                 own.close(Duration.ZERO);
@@ -76,7 +85,7 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
                 afterClosing.run();
             }
         };
-        return new EmbeddedSdkPublishWriter(bytes, cluster, own::send, closer, true, own::partitionCount);
+        return new EmbeddedSdkPublishWriter(bytes, forwarded, cluster, own::send, closer, true, own::partitionCount);
     }
 
     @Override
@@ -88,7 +97,7 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
         }
         cluster.awaitMetadata();
         int size = bytes.take(record);
-        sender.send(record, sequence, (written, failure) -> {
+        forwarded.write(record.topic(), callback -> sender.send(record, sequence, callback), (written, failure) -> {
             bytes.free(size);
             if (!isNamed && failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC) {
                 missing = new Missing(record.topic(), System.nanoTime());

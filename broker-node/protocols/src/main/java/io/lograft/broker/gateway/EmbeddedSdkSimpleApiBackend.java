@@ -2,6 +2,7 @@ package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.concurrent.Lazy;
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -62,6 +63,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private final EmbeddedClientPool userClients;
     private final Lazy<Connection> connection;
     private final SimpleApiTransactionRunnerCache runners;
+    private final ForwardedRequestTracker forwarded;
     private final String rack;
     private volatile boolean isClosed;
 
@@ -69,7 +71,8 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private record Connection(Lograft cluster, Producer producer, Producer streams) {}
 
     /** Will connect to this broker's own address, {@code host:port}. */
-    EmbeddedSdkSimpleApiBackend(EmbeddedClientFactory clients) {
+    EmbeddedSdkSimpleApiBackend(EmbeddedClientFactory clients, UnservedRequestTracker unserved) {
+        this.forwarded = new ForwardedRequestTracker(unserved);
         this.userClients = new EmbeddedClientPool(() -> clients.charged().asBroker(REQUEST_TIMEOUT));
         this.rack = clients.rack();
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
@@ -96,6 +99,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
         if (producerName.isEmpty()) {
             return EmbeddedSdkPublishWriter.plain(
                     streamBytes,
+                    forwarded,
                     connection.value().cluster(),
                     connection.value().streams());
         }
@@ -103,6 +107,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
         try {
             return EmbeddedSdkPublishWriter.named(
                     new PublishInFlightLimiter(STREAM_BYTES_MAX),
+                    forwarded,
                     lease.cluster(),
                     lease.cluster().namedProducer(producerName, NAMED_OPTIONS),
                     lease::close);
@@ -145,7 +150,11 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
         EmbeddedClientPool.Lease theirs = clientOf(start.getGroup().isEmpty() ? Optional.empty() : client.user());
         try {
             return new EmbeddedSdkSubscribeReader(
-                    theirs, start, EmbeddedSdkSubscribeReader.options(start, rack, client.clientId(), memory), memory);
+                    theirs,
+                    start,
+                    EmbeddedSdkSubscribeReader.options(start, rack, client.clientId(), memory),
+                    memory,
+                    forwarded);
         } catch (RuntimeException refused) {
             theirs.close();
             throw refused;
@@ -155,6 +164,10 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     @Override
     public Written write(ProducerRecord record) {
         checkOpen();
+        return forwarded.call(ForwardedRequestTracker.writes(record.topic()), () -> writeAndWait(record));
+    }
+
+    private Written writeAndWait(ProducerRecord record) {
         connection.value().cluster().awaitMetadata();
         try {
             RecordMetadata written = connection.value().producer().send(record).join();
@@ -186,7 +199,9 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
                 .build();
         try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
             List<TopicPartition> only = List.of(partition);
-            long logStart = consumer.beginningOffsets(only).get(partition);
+            long logStart = forwarded
+                    .call(ForwardedRequestTracker.lookups(partition), () -> consumer.beginningOffsets(only))
+                    .get(partition);
             long end = consumer.endOffsets(only).get(partition);
             // An offset behind the start of an open transaction exists, and its reader waits for that transaction.
             long last = offset <= end ? end : highWatermark(partition);
@@ -212,6 +227,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
                             && System.nanoTime() - clientsDeadlineNs >= 0);
             Optional<LograftException> failure = consumer.readFailure(partition);
             if (records.isEmpty() && failure.isPresent()) {
+                forwarded.readFails(partition, failure.get());
                 throw failure.get();
             }
             if (records.isEmpty() && memory.refusal().isPresent()) {

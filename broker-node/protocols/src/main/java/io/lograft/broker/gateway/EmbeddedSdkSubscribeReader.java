@@ -41,13 +41,16 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     private static final long PREFETCH_BYTES_MIN = 64 << 10;
     private static final int POLL_RECORDS_MAX = 1_000;
     private static final long FIRST_OFFSET = 0;
+    private static final long CHECK_EVERY_NS = 1_000_000_000;
     /** Added to the time to release, for the broker's own part of a rebalance. */
     private static final int REBALANCE_MARGIN_MS = 10_000;
 
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
     private final EmbeddedConsumerMemoryBudget.ConsumerMemory memory;
+    private final ForwardedRequestTracker forwarded;
     private final Runnable closed;
+    private long checkedNs = System.nanoTime();
     /** The partitions announced to a client without a group. */
     private final Set<TopicPartition> announced = new HashSet<>();
     /** Null with a group. */
@@ -60,8 +63,10 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             EmbeddedClientPool.Lease client,
             SubscribeRequest.Start start,
             ConsumerOptions options,
-            EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
+            EmbeddedConsumerMemoryBudget.ConsumerMemory memory,
+            ForwardedRequestTracker forwarded) {
         this.memory = memory;
+        this.forwarded = forwarded;
         this.closed = client::close;
         this.start = start;
         this.consumer = client.cluster()
@@ -193,7 +198,17 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         if (listener != null) {
             announceAddedPartitions();
         }
+        reportUnreadablePartitions();
         return records.isEmpty() || !start.getTransactional() || learnMembership(records) ? records : List.of();
+    }
+
+    private void reportUnreadablePartitions() {
+        if (System.nanoTime() - checkedNs >= CHECK_EVERY_NS) {
+            checkedNs = System.nanoTime();
+            for (TopicPartition partition : consumer.assignment()) {
+                consumer.readFailure(partition).ifPresent(failure -> forwarded.readFails(partition, failure));
+            }
+        }
     }
 
     /**

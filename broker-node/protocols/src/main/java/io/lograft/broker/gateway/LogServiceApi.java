@@ -13,6 +13,7 @@ import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -93,8 +94,9 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
+            UnservedRequestTracker unserved,
             Consumer<Throwable> fatal) {
-        this(new EmbeddedSdkSimpleApiBackend(clients), limits, budgets, reading, fatal);
+        this(new EmbeddedSdkSimpleApiBackend(clients, unserved), limits, budgets, reading, fatal);
     }
 
     private LogServiceApi(

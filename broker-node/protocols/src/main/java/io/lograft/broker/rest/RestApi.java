@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -92,11 +93,19 @@ public final class RestApi implements HttpRouter.Handler {
         long startNs = System.nanoTime();
         RequestMeters.Kind meters = authorizer.requests().ofRest(route.label());
         meters.arrived();
-        Consumer<RestErrorException> onFailure =
-                refusal -> meters.failed(refusal.code().name());
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        Consumer<RestErrorException> onFailure = refusal -> {
+            hasFailed.set(true);
+            meters.failed(refusal.code().name());
+            meters.refused(refusal.failure());
+        };
         try {
             checkSender(request);
-            return authenticateAndServe(route, variables, request, onFailure);
+            WebResponse response = authenticateAndServe(route, variables, request, onFailure);
+            if (!hasFailed.get()) {
+                meters.served();
+            }
+            return response;
         } catch (RequestFailedException refused) {
             return refused(new RestErrorException(refused.refusal()), onFailure);
         } catch (QuotaUsedUpException usedUp) {

@@ -22,7 +22,6 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
-import io.lograft.model.Problem;
 import io.lograft.model.SettingValue;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Test;
 /** What a broker works out of its images, for a cluster of two brokers with one partition. */
 class InsightTest {
     private static final PartitionId ORDERS = new PartitionId(new TopicId(1, 1), 0);
-    private static final Optional<BrokerId> CONTROLLER = Optional.of(new BrokerId(1));
 
     private final EventLog eventLog = new EventLog();
     private ClusterImage image = ClusterImage.empty();
@@ -121,20 +119,6 @@ class InsightTest {
 
         assertThat(eventLog.from(0)).hasSize(EventLog.EVENTS_MAX);
         assertThat(eventLog.from(0).getFirst().text()).isEqualTo("all brokers: log.retention.ms=1");
-    }
-
-    @Test
-    void aTroubleKeepsItsAgeUntilItEnds() {
-        eventLog.tick(image, CONTROLLER, 1_000);
-        assertThat(eventLog.oldestProblemMs(1_500)).isZero();
-        submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
-        eventLog.tick(image, CONTROLLER, 2_000);
-        submit(new MetadataCommand.UnfenceBroker(ref(1), List.of()));
-        eventLog.tick(image, CONTROLLER, 3_000);
-
-        assertThat(eventLog.sinceMs())
-                .isEqualTo(Map.of(Problem.BELOW_MINIMUM, 2_000L, Problem.UNDER_REPLICATED, 2_000L));
-        assertThat(eventLog.oldestProblemMs(9_000)).isEqualTo(7_000);
     }
 
     @Test

@@ -36,6 +36,7 @@ public final class LogDirectoryScrubber {
     private final ScrubConfig config;
     private final LogDirectoryRepairer repairer;
     private final Clock clock;
+    private final long createdMs;
     private final AtomicLong verifiedBytes = new AtomicLong();
 
     private volatile ScrubProgress progress = ScrubProgress.NONE;
@@ -56,6 +57,7 @@ public final class LogDirectoryScrubber {
         this.config = config;
         this.repairer = repairer;
         this.clock = broker.loop().clock();
+        this.createdMs = clock.nowMs();
     }
 
     /** Loads the stored progress and starts the scrub, which runs as long as the repairer does. Any thread. */
@@ -167,6 +169,11 @@ public final class LogDirectoryScrubber {
 
     public ScrubProgress progress() {
         return progress;
+    }
+
+    /** Returns for how long the next pass has been due. */
+    public long overdueMs() {
+        return config.overdueMs(progress, clock.wallMs(), clock.nowMs() - createdMs);
     }
 
     public long verifiedBytes() {

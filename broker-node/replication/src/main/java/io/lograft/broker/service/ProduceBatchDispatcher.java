@@ -13,6 +13,8 @@ import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.transport.FlushableMessageStream;
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.broker.validation.ProducedBatchValidator;
 import io.lograft.broker.validation.ProducerRetryDetector;
 import io.lograft.broker.validation.SchemaViolations;
@@ -21,6 +23,7 @@ import io.lograft.broker.validation.TransactionalBatchCheck;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.model.Problem;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchVerdict;
@@ -120,6 +123,13 @@ public final class ProduceBatchDispatcher {
     private static final BatchFault CLOCK_JUMPED =
             new BatchFault(ErrorCode.BUSY, "the broker's clock has just jumped, so it cannot judge timestamps yet");
 
+    private static final Flow COMMITTED_WRITES = new Flow(Problem.WRITES_FAILING, "writes with acks=all");
+    private static final Flow TRANSACTIONAL_WRITES = new Flow(Problem.WRITES_FAILING, "writes in transactions");
+    private static final Flow OTHER_WRITES = new Flow(Problem.WRITES_FAILING, "writes without acks=all");
+
+    /** A batch with a shorter timeout may fail in a healthy cluster. */
+    private static final long TRACKED_TIMEOUT_MS_MIN = 1_000;
+
     private final LocalReplicaRegistry partitions;
     private final PartitionLeaderLookup leaderLookup;
     private final EventLoop codec;
@@ -193,8 +203,13 @@ public final class ProduceBatchDispatcher {
             refuse(reply, partition, mismatch.get(), List.of());
             return;
         }
-        Arrival arrival =
-                new Arrival(withSequenceHint(batch, header), sender, partition, frame.batch(), arrivedNs, reply);
+        Arrival arrival = new Arrival(
+                withSequenceHint(batch, header),
+                sender,
+                partition,
+                frame.batch(),
+                arrivedNs,
+                tracked(partition, batch, reply));
         if (!check.isCostly(header)
                 && line.isEmpty()
                 && tryFinish(arrival, ProduceValidationQueue.SchemaFreshness.PERHAPS_OUTDATED)) {
@@ -202,8 +217,26 @@ public final class ProduceBatchDispatcher {
         }
         if (!line.tryAdd(known -> tryFinish(arrival, known))) {
             partition.countRefusal(ErrorCode.BUSY);
-            refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
+            refuse(arrival.reply(), ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
         }
+    }
+
+    /** Counts the batch as waiting at its partition until the returned reply is given. */
+    private static Reply tracked(ReplicaRuntime partition, Batch batch, Reply reply) {
+        if (batch.timeoutMs() < TRACKED_TIMEOUT_MS_MIN) {
+            return reply;
+        }
+        Flow plain = batch.acks() == RequiredAcks.ALL ? COMMITTED_WRITES : OTHER_WRITES;
+        UnservedRequestTracker.Request request =
+                partition.unserved().begin(batch.transaction().isPresent() ? TRANSACTIONAL_WRITES : plain);
+        return (outcome, logAppendTimeMs) -> {
+            if (outcome instanceof ProduceOutcome.Refused refused) {
+                request.refused(refused.failure());
+            } else {
+                request.served();
+            }
+            reply.complete(outcome, logAppendTimeMs);
+        };
     }
 
     /** Adds what the partition must know to tell where the producer's sequences may begin. */

@@ -6,6 +6,7 @@ import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.Credentials;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.TopicPartition;
@@ -57,8 +58,9 @@ public final class LogServiceFuzz {
 
     /** Nothing listens on this port. Made before the first input, whose time it would take; closed with the process. */
     private static EmbeddedSdkSimpleApiBackend connected() {
-        EmbeddedSdkSimpleApiBackend sdk =
-                new EmbeddedSdkSimpleApiBackend(new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""));
+        EmbeddedSdkSimpleApiBackend sdk = new EmbeddedSdkSimpleApiBackend(
+                new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""),
+                new UnservedRequestTracker(() -> 0));
         sdk.writer("", Optional.empty()).close();
         sdk.reader(
                         SubscribeRequest.Start.getDefaultInstance(),

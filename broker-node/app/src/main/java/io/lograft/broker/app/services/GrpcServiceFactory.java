@@ -138,6 +138,11 @@ public final class GrpcServiceFactory {
             return new QuorumDescriber(new LocalQuorumInfo(this), QuorumStatusProtoConverter.leaderCall(peers()));
         }
 
+        public QuorumAdminGrpcHandler quorumAdmin() {
+            return new QuorumAdminGrpcHandler(
+                    quorumReader(), new VoterIdentityClient(state(), peers()), session::changeVoters);
+        }
+
         public TopicPolicyGuard policies() {
             return new TopicPolicyGuard(config.brokerId(), settings::startedWith);
         }
@@ -215,10 +220,7 @@ public final class GrpcServiceFactory {
                         state,
                         parts.topicCommands(),
                         parts.topicChanges(),
-                        new QuorumAdminGrpcHandler(
-                                parts.quorumReader(),
-                                new VoterIdentityClient(state, parts.peers()),
-                                session::changeVoters),
+                        parts.quorumAdmin(),
                         new LeadershipAdminOperations(state, parts.clientCommands(), parts.partitionChanges(), fencing),
                         new ReassignmentAdminOperations(parts.partitionChanges()),
                         new GrpcDeleteRecordsHandler(state, partitions.deletions(), parts.peers())),

@@ -16,6 +16,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,6 +50,17 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
         @Override
         public boolean isBulky(GroupRequest request) {
             return request instanceof GroupRequest.CommitOffsets || request instanceof GroupRequest.CommitInTransaction;
+        }
+
+        @Override
+        public boolean waitsForClients(GroupRequest request) {
+            return request instanceof GroupRequest.Join || request instanceof GroupRequest.Sync;
+        }
+
+        // A group also answers BUSY for reasons of its own, such as being full.
+        @Override
+        public boolean isClusterFault(Failure refusal) {
+            return refusal.code() == ErrorCode.COORDINATOR_NOT_AVAILABLE;
         }
     };
 

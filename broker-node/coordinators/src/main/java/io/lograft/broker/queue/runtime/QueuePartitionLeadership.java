@@ -6,10 +6,14 @@ import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.Problem;
 import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueTopicEnrolment;
 import io.lograft.proto.v1.QueueTopicValue;
 import java.nio.BufferUnderflowException;
@@ -129,6 +133,7 @@ final class QueuePartitionLeadership {
             failed(ErrorCode.STORAGE_ERROR, "its stored state cannot be decoded: " + malformed);
             return;
         }
+        partition.unserved().served(flow("loads"));
         isLoading = false;
         unloaded = null;
         futureStart = OptionalLong.empty();
@@ -173,6 +178,7 @@ final class QueuePartitionLeadership {
 
     void failed(ErrorCode code, String message) {
         LOG.debug("{} cannot be loaded: {}", this, message);
+        partition.unserved().refused(flow("loads"), new Failure(code, message));
         refuse(code, message);
         after(REFUSE_MS, () -> end(code, message));
     }
@@ -265,6 +271,24 @@ final class QueuePartitionLeadership {
                                         .setTopicId(QueuePeerMessageCodec.bytes(topic.id()))
                                         .setPartitionCount(topic.partitions().size())))
                         .build());
+    }
+
+    /** Sends a write to the store. Workers wait for it, whichever error it gets. */
+    CompletableFuture<AskAboutQueueResponse> store(AskAboutQueueRequest write) {
+        UnservedRequestTracker.Request request = partition.unserved().begin(flow("writes"));
+        return context.peers().sendToStore(write).thenApply(response -> {
+            ErrorCode code = QueuePeerMessageCodec.error(response);
+            switch (code) {
+                case NONE -> request.served();
+                case FENCED_LEADER_EPOCH -> request.dropped();
+                default -> request.failed(code + ": " + response.getFailure().getMessage());
+            }
+            return response;
+        });
+    }
+
+    private Flow flow(String requests) {
+        return new Flow(Problem.QUEUES_FAILING, requests + " of the state of queue '" + queue + "'");
     }
 
     <T> void when(CompletableFuture<T> response, Consumer<T> step) {

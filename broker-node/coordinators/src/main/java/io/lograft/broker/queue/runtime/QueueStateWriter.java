@@ -110,7 +110,7 @@ final class QueueStateWriter {
     }
 
     private void send(QueueStateWrite write, AskAboutQueueRequest message) {
-        term.when(term.context.peers().sendToStore(message), response -> {
+        term.when(term.store(message), response -> {
             failure = response.getFailure().getMessage();
             switch (QueuePeerMessageCodec.error(response)) {
                 case NONE -> stored(write);

@@ -61,6 +61,12 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
         public boolean isBulky(TransactionRequest request) {
             return !(request instanceof TransactionRequest.End);
         }
+
+        // All clients share the limit on transactional ids.
+        @Override
+        public boolean isClusterFault(Failure refusal) {
+            return !refusal.limit().isEmpty() || CoordinatorKind.super.isClusterFault(refusal);
+        }
     };
 
     /** Delivers markers. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CopyStatus;
 
@@ -20,5 +21,15 @@ final class MirrorPartitionStatusProtos {
 
     static TopicPartition partition(CopyStatus status) {
         return new TopicPartition(status.getTopic(), status.getPartition());
+    }
+
+    static MirrorPartitionReport report(CopyStatus copy) {
+        return new MirrorPartitionReport(
+                partition(copy),
+                copy.getState(),
+                copy.getEndOffset(),
+                copy.getSourceEndOffset(),
+                copy.getLagMs(),
+                copy.getNote());
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
@@ -31,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -263,6 +265,40 @@ public final class MirrorRuntime implements AutoCloseable {
         syncers.forEach((mirror, sync) ->
                 sync.agesMs().forEach((part, ageMs) -> ages.add(ageMs / 1_000.0, mirror.name(), part)));
         return seconds.text() + records.text() + failures.text() + ages.text();
+    }
+
+    /** Returns the state of the running mirrors' partitions that this broker leads. Does not block. */
+    public Map<String, List<MirrorPartitionReport>> runningCopies() {
+        ClusterImage image = context.image();
+        Map<String, List<MirrorPartitionReport>> byMirror = new TreeMap<>();
+        for (Mirror mirror : image.mirrors().all()) {
+            MirrorFetcher fetcher = fetchers.get(mirror.identity());
+            if (fetcher != null && mirror.state() == Mirror.State.RUNNING) {
+                byMirror.put(
+                        mirror.name(),
+                        fetcher.report().getPartitionsList().stream()
+                                .map(copy -> MirrorPartitionStatusProtos.report(
+                                        hasFailed(image, copy)
+                                                ? copy.toBuilder()
+                                                        .setState(MirrorPartitionReport.FAILED)
+                                                        .build()
+                                                : copy))
+                                .toList());
+            }
+        }
+        return byMirror;
+    }
+
+    /** Returns for how long the copying of offsets, topics and ACLs has been due, by mirror and part. Does not block. */
+    public Map<String, Map<String, Long>> overdueSyncsMs() {
+        long intervalMs = Math.max(
+                context.settings().topicsInterval().toMillis(),
+                context.settings().offsetsInterval().toMillis());
+        Map<String, Map<String, Long>> byMirror = new TreeMap<>();
+        syncers.forEach((mirror, sync) -> sync.agesMs()
+                .forEach((part, ageMs) -> byMirror.computeIfAbsent(mirror.name(), first -> new TreeMap<>())
+                        .put(part, ageMs - intervalMs)));
+        return byMirror;
     }
 
     private static boolean hasFailed(ClusterImage image, CopyStatus copy) {

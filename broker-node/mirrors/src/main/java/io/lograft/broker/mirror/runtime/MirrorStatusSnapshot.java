@@ -102,14 +102,6 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
     }
 
     List<MirrorPartitionReport> copies() {
-        return partitions.stream()
-                .map(copy -> new MirrorPartitionReport(
-                        MirrorPartitionStatusProtos.partition(copy),
-                        copy.getState(),
-                        copy.getEndOffset(),
-                        copy.getSourceEndOffset(),
-                        copy.getLagMs(),
-                        copy.getNote()))
-                .toList();
+        return partitions.stream().map(MirrorPartitionStatusProtos::report).toList();
     }
 }

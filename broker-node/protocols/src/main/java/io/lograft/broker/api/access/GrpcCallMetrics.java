@@ -12,8 +12,15 @@ import io.lograft.broker.usage.ClientSoftware;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
+import io.lograft.model.Failure;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.TransactionServiceGrpc;
 import io.lograft.wire.CallHeaders;
 import io.lograft.wire.GrpcErrors;
+import java.util.Set;
 
 /**
  * Records the metrics of one gRPC call, by method and by client. Thread-safe.
@@ -23,6 +30,14 @@ import io.lograft.wire.GrpcErrors;
  * another is counted by the broker that serves it.
  */
 final class GrpcCallMetrics {
+    /** The failures of operators' calls often only tell of a problem that is known, such as a broker that is down. */
+    private static final Set<String> SERVICES_OF_APPLICATIONS = Set.of(
+            LogServiceGrpc.SERVICE_NAME,
+            ProduceServiceGrpc.SERVICE_NAME,
+            GroupServiceGrpc.SERVICE_NAME,
+            TransactionServiceGrpc.SERVICE_NAME,
+            QueueServiceGrpc.SERVICE_NAME);
+
     private final BrokerAuthorizer authorizer;
     private final MethodDescriptor<?, ?> method;
     private final long startNs = System.nanoTime();
@@ -93,9 +108,16 @@ final class GrpcCallMetrics {
         if (method.getType() == MethodDescriptor.MethodType.UNARY) {
             counted.took(System.nanoTime() - startNs);
         }
-        if (!status.isOk()) {
-            counted.failed(
-                    GrpcErrors.of(status.asRuntimeException(trailers)).code().name());
+        if (status.isOk()) {
+            counted.served();
+            return;
+        }
+        Failure failure = GrpcErrors.of(status.asRuntimeException(trailers)).failure();
+        counted.failed(failure.code().name());
+        if (isIdentified
+                && method.getType() == MethodDescriptor.MethodType.UNARY
+                && SERVICES_OF_APPLICATIONS.contains(method.getServiceName())) {
+            counted.refused(failure);
         }
     }
 

@@ -9,6 +9,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.proto.v1.DescribeAccessResponse;
 import io.lograft.proto.v1.DescribeClusterResponse;
 import io.lograft.proto.v1.DescribeGroupsResponse;
+import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.GroupDescription;
@@ -90,6 +91,22 @@ final class ResponseAclFilters {
                 .clearProcesses()
                 .addAllProcesses(
                         only(all.getProcessesList(), process -> caller.may(Operation.DESCRIBE, Resource.CLUSTER)))
+                .build();
+    }
+
+    /** Subjects and causes may name queues, mirrors and objects, so they need the permission on the cluster. */
+    static DescribeHealthResponse health(Caller caller, DescribeHealthResponse all) {
+        if (caller.may(DESCRIBE, Resource.CLUSTER)) {
+            return all;
+        }
+        return DescribeHealthResponse.newBuilder()
+                .setCluster(cluster(caller, all.getCluster()))
+                .addAllOlderBrokers(all.getOlderBrokersList())
+                .addAllDamagedReplicas(only(all.getDamagedReplicasList(), replica -> caller.maySee(replica.getTopic())))
+                .addAllObservations(all.getObservationsList().stream()
+                        .filter(one -> !one.getTopic().isEmpty() && caller.maySee(one.getTopic()))
+                        .map(one -> one.toBuilder().clearSubject().clearCause().build())
+                        .toList())
                 .build();
     }
 

@@ -346,6 +346,13 @@ final class RpcAccessRules {
         users(OperationsServiceGrpc.getListEventsMethod()).onCluster(DESCRIBE);
         users(OperationsServiceGrpc.getListProblemsMethod()).onCluster(DESCRIBE);
         users(DiagnosticsServiceGrpc.getListClientsMethod()).onCluster(DESCRIBE);
+        users(DiagnosticsServiceGrpc.getDescribeHealthMethod())
+                .checks((call, request) -> {
+                    if (!request.getTopicsOnly()) {
+                        call.require(DESCRIBE, Resource.CLUSTER, request);
+                    }
+                })
+                .filtersResponse(ResponseAclFilters::health);
         users(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
                 .onCluster(DESCRIBE)
                 .onCluster(DESCRIBE_CONFIGS);

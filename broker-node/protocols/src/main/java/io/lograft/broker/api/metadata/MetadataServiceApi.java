@@ -61,6 +61,11 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> client) {
+        GrpcUnaryResponder.respond(client, describe(state));
+    }
+
+    /** Describes the cluster as this broker knows it. Walks over all partitions. */
+    public static DescribeClusterResponse describe(ClusterState state) {
         ClusterImage image = state.image();
         VoterShortage shortage = VoterShortage.of(state.configuredVoters(), state.voters(), image);
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
@@ -98,7 +103,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                     .setReplicaCount(replicas.getOrDefault(broker.id().value(), 0))
                     .setLeaderCount(leaders.getOrDefault(broker.id().value(), 0)));
         }
-        GrpcUnaryResponder.respond(client, response.build());
+        return response.build();
     }
 
     private static void addExamples(

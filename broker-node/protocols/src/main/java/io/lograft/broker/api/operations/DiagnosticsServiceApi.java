@@ -11,6 +11,8 @@ import io.lograft.broker.usage.ClientUsageTracker;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ClientAtBroker;
+import io.lograft.proto.v1.DescribeHealthRequest;
+import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.proto.v1.DiagnoseBrokerRequest;
 import io.lograft.proto.v1.DiagnoseBrokerResponse;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
@@ -20,12 +22,13 @@ import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Serves the gRPC {@code DiagnosticsService}, which lists the clients of all brokers and collects each broker's part of
- * a debug bundle. Thread-safe.
+ * Serves the gRPC {@code DiagnosticsService}, which lists the clients of all brokers, and collects the cluster's health and each
+ * broker's part of a debug bundle. Thread-safe.
  */
 public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
     private static final int CONNECTIONS_MAX = 2_000;
@@ -36,6 +39,7 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
     private final ClusterState state;
     private final ClientUsageTracker clientTracker;
     private final Supplier<CompletableFuture<DiagnoseBrokerResponse>> localReport;
+    private final Function<DescribeHealthRequest, CompletableFuture<DescribeHealthResponse>> health;
     private final PeerCalls peers;
     private final Executor worker;
 
@@ -44,11 +48,13 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
             ClusterState state,
             ClientUsageTracker clientTracker,
             Supplier<CompletableFuture<DiagnoseBrokerResponse>> localReport,
+            Function<DescribeHealthRequest, CompletableFuture<DescribeHealthResponse>> health,
             PeerCalls peers,
             Executor worker) {
         this.state = state;
         this.clientTracker = clientTracker;
         this.localReport = localReport;
+        this.health = health;
         this.peers = peers;
         this.worker = worker;
     }
@@ -135,5 +141,10 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
                         .setBrokerId(brokerId)
                         .addFailures("no answer: " + GrpcErrors.of(silent).message())
                         .build()));
+    }
+
+    @Override
+    public void describeHealth(DescribeHealthRequest request, StreamObserver<DescribeHealthResponse> client) {
+        GrpcUnaryResponder.respondLater(client, health.apply(request));
     }
 }

@@ -5,7 +5,6 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.budget.MemoryPlan;
-import io.lograft.broker.host.RepairService;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
@@ -57,7 +56,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -73,10 +71,8 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             EffectiveSettingResolver settings,
             LocalReplicaDescriber replicas,
             TopicPolicyGuard policies,
-            BooleanSupplier refusesProducers,
-            Supplier<List<RepairService.Damage>> damage) {}
-
-    private static final int DAMAGED_REPLICAS_MAX = 100;
+            Supplier<Map<String, Long>> problemsSinceMs,
+            Supplier<List<DamagedReplica>> damage) {}
 
     private final LocalSources local;
     private final ClusterState state;
@@ -121,9 +117,11 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
 
     @Override
     public void listProblems(ListProblemsRequest request, StreamObserver<ListProblemsResponse> client) {
-        ListProblemsResponse.Builder response = ListProblemsResponse.newBuilder();
-        local.eventLog().sinceMs().forEach((problem, sinceMs) -> response.putSinceMs(problem.name(), sinceMs));
-        GrpcUnaryResponder.respond(client, response.build());
+        GrpcUnaryResponder.respond(
+                client,
+                ListProblemsResponse.newBuilder()
+                        .putAllSinceMs(local.problemsSinceMs().get())
+                        .build());
     }
 
     @Override
@@ -133,7 +131,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         CompletableFuture<DescribeLoadResponse.Builder> all = CompletableFuture.supplyAsync(
                 () -> (request.getProcessesOnly() ? DescribeLoadResponse.newBuilder() : localLoad())
                         .addProcesses(localProcess())
-                        .addAllDamagedReplicas(localDamage()),
+                        .addAllDamagedReplicas(local.damage().get()),
                 worker);
         for (BrokerImage broker : state.image().brokers().values()) {
             if (!request.getOwnPartitionsOnly()
@@ -156,27 +154,10 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .setVersion(BrokerProcessInfo.version())
                 .setJavaVersion(System.getProperty("java.version"))
                 .setStartedMs(startedMs)
-                .setRefusesProducers(local.refusesProducers().getAsBoolean())
                 .setCoreCount(Runtime.getRuntime().availableProcessors())
                 .setHeapUsedBytes(BrokerProcessInfo.heapUsedBytes())
                 .setHeapMaxBytes(MemoryPlan.ofThisProcess().heapBytes())
                 .build();
-    }
-
-    private List<DamagedReplica> localDamage() {
-        ClusterImage image = state.image();
-        return local.damage().get().stream()
-                .flatMap(place -> image.topic(place.id().topic()).stream()
-                        .map(topic -> DamagedReplica.newBuilder()
-                                .setTopic(topic.name())
-                                .setPartition(place.id().partition())
-                                .setBrokerId(state.self().value())
-                                .setOffset(place.startOffset())
-                                .setEndOffset(place.endOffset())
-                                .setUnavailable(place.isUnavailable())
-                                .build()))
-                .limit(DAMAGED_REPLICAS_MAX)
-                .toList();
     }
 
     private DescribeLoadResponse.Builder localLoad() {

@@ -69,6 +69,14 @@ public final class QuorumAdminGrpcHandler {
         }));
     }
 
+    /** Returns the leader's view of the quorum, or else this broker's, or else nothing. Never fails. */
+    public CompletableFuture<Optional<DescribeQuorumResponse>> describeIfKnown() {
+        return reader.describe()
+                .thenCompose(view -> view.map(QuorumStatusProtoConverter::toProto)
+                        .map(plain -> withCauses(plain).thenApply(Optional::of))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+    }
+
     private CompletableFuture<DescribeQuorumResponse> withCauses(DescribeQuorumResponse quorum) {
         List<CompletableFuture<VoterState>> voters =
                 quorum.getVotersList().stream().map(this::withCause).toList();

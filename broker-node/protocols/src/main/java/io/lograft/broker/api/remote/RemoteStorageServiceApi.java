@@ -17,6 +17,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.BrokerStore;
 import io.lograft.proto.v1.CheckStorageRequest;
 import io.lograft.proto.v1.CheckStorageResponse;
 import io.lograft.proto.v1.DescribeStorageRequest;
@@ -73,6 +74,11 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
         checks = new BoundedVirtualThreadExecutor("storage-check", CHECKS_MAX, fatal);
         probes = new BoundedVirtualThreadExecutor("storage-probe", PROBES_MAX, fatal);
         verifications = new BoundedVirtualThreadExecutor("storage-verify", VERIFICATIONS_MAX, fatal);
+    }
+
+    /** Returns the state of this broker's store, uploads and backups. Does not block. */
+    public BrokerStore ownStore() {
+        return descriptions.localInfo().broker();
     }
 
     @Override

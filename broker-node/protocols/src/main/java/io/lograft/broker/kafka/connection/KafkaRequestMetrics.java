@@ -5,6 +5,7 @@ import io.lograft.broker.usage.RequestMeters;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -47,9 +48,26 @@ final class KafkaRequestMetrics {
         RequestMeters.Kind kind = kind(call);
         kind.took(System.nanoTime() - call.arrivedNs());
         short error = call.response() == null ? 0 : ResponseErrorCodeFinder.first(call.response());
-        if (error != 0) {
-            kind.failed(Errors.forCode(error).name());
+        if (error == 0) {
+            kind.served();
+            return;
         }
+        kind.failed(Errors.forCode(error).name());
+        if (isFaultOfFront(call.api(), Errors.forCode(error))) {
+            kind.unserved(Errors.forCode(error).name());
+        }
+    }
+
+    /** Partitions and coordinators track the requests that reach them, and know better whose fault an error is. */
+    private static boolean isFaultOfFront(ApiKeys api, Errors error) {
+        return switch (api) {
+            case FIND_COORDINATOR, INIT_PRODUCER_ID, OFFSET_FETCH ->
+                error == Errors.COORDINATOR_NOT_AVAILABLE
+                        || error == Errors.COORDINATOR_LOAD_IN_PROGRESS
+                        || error == Errors.UNKNOWN_SERVER_ERROR;
+            case FETCH, SHARE_FETCH, LIST_OFFSETS -> false;
+            default -> error == Errors.UNKNOWN_SERVER_ERROR;
+        };
     }
 
     private RequestMeters.Kind kind(KafkaRequestContext call) {

@@ -10,6 +10,7 @@ import io.lograft.broker.access.TestAccess;
 import io.lograft.proto.v1.AbortTransactionRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.proto.v1.DiagnoseBrokerRequest;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.ListClientsRequest;
@@ -19,6 +20,7 @@ import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.TransactionServiceGrpc;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +71,23 @@ class RpcAccessRulesTest {
 
         assertThat(access.audited).singleElement().asString().contains("admin", "transactional_id: billing-1");
         assertThatThrownBy(() -> abortAs.accept("alice")).hasMessageContaining("may not alter");
+    }
+
+    @Test
+    void theHealthOfTopicsShowsAUserOnlyItsOwnPartitions() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put(AccessRule.allow("shop", Operation.READ, "topic:orders"));
+        DescribeHealthResponse.Builder all = DescribeHealthResponse.newBuilder().putSinceMs("OFFLINE", 1);
+        for (String topic : List.of("orders", "salaries", "")) {
+            all.addObservationsBuilder().setTopic(topic).setSubject("a queue").setCause("a key");
+            all.addDamagedReplicasBuilder().setTopic(topic + "2");
+        }
+        DescribeHealthResponse.Builder own = DescribeHealthResponse.newBuilder();
+        own.getClusterBuilder();
+        own.addObservationsBuilder().setTopic("orders");
+
+        assertThat(ResponseAclFilters.health(access.caller("shop", ""), all.build()))
+                .isEqualTo(own.build());
     }
 
     @Test

@@ -20,6 +20,18 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
         return Math.min(intervalMs, QUIET_START_MS);
     }
 
+    /**
+     * Returns for how long the next pass has been due. Only the time since the scrub could begin in this process counts, so
+     * a broker that was down does not start with a delay.
+     */
+    public long overdueMs(ScrubProgress progress, long wallMs, long sinceStartMs) {
+        return progress.beganMs() == 0
+                ? 0
+                : Math.max(
+                        0,
+                        Math.min(Math.max(0, wallMs - progress.beganMs()) - intervalMs, sinceStartMs - startDelayMs()));
+    }
+
     /** The pause while there is nothing to do. */
     public long restMs() {
         return Math.min(intervalMs, REST_MS);

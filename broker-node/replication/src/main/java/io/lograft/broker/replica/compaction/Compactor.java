@@ -440,12 +440,8 @@ public final class Compactor implements AutoCloseable {
             metrics.register(
                     Metric.COMPACTION_BACKLOG_BYTES,
                     () -> each(stats -> stats.backlog().dueBytes()).sum());
-            metrics.register(
-                    Metric.COMPACTION_BACKLOG_AGE,
-                    () -> each(DirectoryStats::backlogSeconds).max().orElse(0));
-            metrics.register(
-                    Metric.COMPACTION_SET_ASIDE,
-                    () -> each(DirectoryStats::setAside).sum());
+            metrics.register(Metric.COMPACTION_BACKLOG_AGE, () -> backlogMs() / MS_PER_SECOND);
+            metrics.register(Metric.COMPACTION_SET_ASIDE, this::setAsideCount);
             metrics.register(Metric.COMPACTION_LAST_RUN, () -> lastRunMs.get() / MS_PER_SECOND);
             metrics.register(Metric.COMPACTION_RUNS, runs::get);
             metrics.register(Metric.COMPACTION_FAILURES, failures::get);
@@ -453,6 +449,16 @@ public final class Compactor implements AutoCloseable {
             metrics.register(Metric.COMPACTION_BYTES_WRITTEN, bytesWritten::get);
             metrics.register(Metric.COMPACTION_RECORDS_READ, recordsRead::get);
             metrics.register(Metric.COMPACTION_RECORDS_KEPT, recordsKept::get);
+        }
+
+        /** Returns the longest time for which a partition has been due, without its compaction being finished. */
+        public long backlogMs() {
+            return (long) (each(DirectoryStats::backlogSeconds).max().orElse(0) * MS_PER_SECOND);
+        }
+
+        /** Returns how many partitions have failed in their last compaction. */
+        public int setAsideCount() {
+            return (int) each(DirectoryStats::setAside).sum();
         }
 
         private DoubleStream each(ToDoubleFunction<DirectoryStats> figure) {

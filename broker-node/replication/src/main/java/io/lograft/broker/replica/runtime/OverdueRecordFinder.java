@@ -29,6 +29,9 @@ final class OverdueRecordFinder {
 
     private long expiredBelow;
 
+    /** Why a search of the last check has failed, or empty. Written by disk threads. */
+    private volatile String failure = "";
+
     /** {@code onExpired} runs when {@link #expiredBelow} has risen. */
     OverdueRecordFinder(ReplicaContext partition, Runnable onExpired) {
         this.partition = partition;
@@ -39,6 +42,14 @@ final class OverdueRecordFinder {
     /** Returns an offset below which all records have expired. */
     long expiredBelow() {
         return expiredBelow;
+    }
+
+    /** Returns why the last check has no result, or an empty string. */
+    String blockedReason() {
+        if (runningCount > 0) {
+            return "the search for expired records has not ended";
+        }
+        return failure.isEmpty() ? "" : "the search for expired records fails: " + failure;
     }
 
     /** Discards all results, because the settings or the leader have changed. */
@@ -52,6 +63,7 @@ final class OverdueRecordFinder {
         if (runningCount > 0) {
             return;
         }
+        failure = "";
         long start = log.logStartOffset();
         search(
                 new OverdueRecordSearch.Rules(retentionMs, log.segmentMs(), log.appendTimes(), wallMs),
@@ -100,6 +112,7 @@ final class OverdueRecordFinder {
         } catch (ClosedChannelException stopped) {
             return 0;
         } catch (IOException failed) {
+            failure = DiskFault.describe(failed);
             LOG.warn(
                     "{}: cannot search for expired records; the next check tries again: {}",
                     partition.name(),

@@ -47,6 +47,18 @@ public final class ReplicaFileMaintenance {
         T on(PartitionLog log, long highWatermark) throws IOException;
     }
 
+    /** For how long retention has been behind, and why. The cause is empty if it is not known. */
+    public record RetentionDelay(long durationMs, String cause) {}
+
+    /** Returns how far retention is behind. Any thread. */
+    public RetentionDelay retentionDelay() {
+        RetentionDelay ofChecks = retention.delay();
+        long backlogMs = deleter.backlogMs();
+        return backlogMs > ofChecks.durationMs()
+                ? new RetentionDelay(backlogMs, "the disk deletes segments too slowly")
+                : ofChecks;
+    }
+
     /** Applies retention, expires producers and rolls an old segment. Loop only. */
     void tick() {
         if (replica.isLeader()) {

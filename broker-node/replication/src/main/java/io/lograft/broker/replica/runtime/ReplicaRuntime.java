@@ -15,6 +15,8 @@ import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.broker.validation.ProducedBatchValidator;
 import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.model.BrokerId;
@@ -23,6 +25,7 @@ import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
+import io.lograft.model.Problem;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -43,6 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRuntime.class);
+    private static final Flow MARKERS = new Flow(Problem.WRITES_FAILING, "the markers of transactions");
 
     private final Optional<InternalTopic> internalTopic;
     private final ReplicaContext context;
@@ -64,6 +68,7 @@ public final class ReplicaRuntime {
     private final BrokerId broker;
     private final FollowerConsumerTracker followerReaders;
     private final ReplicaTrafficMeter traffic = new ReplicaTrafficMeter();
+    private final UnservedRequestTracker unserved;
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     /** Completes once the replica has stopped and no other thread writes to its files. */
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
@@ -110,6 +115,7 @@ public final class ReplicaRuntime {
         storage = new ReplicaFileMaintenance(context, replica, flushes, retention);
         queries = new LocalReplicaStateQueries(context, replica, this::isStopped);
         timer = new ReplicaTimer(context, replica);
+        unserved = new UnservedRequestTracker(loopContext.loop().clock()::nowMs);
     }
 
     public PartitionId id() {
@@ -129,6 +135,11 @@ public final class ReplicaRuntime {
     /** Counts the bytes that clients write and read here. Any thread. */
     public ReplicaTrafficMeter traffic() {
         return traffic;
+    }
+
+    /** Tracks the requests that fail or wait at this replica, or at the coordinator that it stores. Any thread. */
+    public UnservedRequestTracker unserved() {
+        return unserved;
     }
 
     /** Counts a batch that was refused before it reached the replica. Any thread. */
@@ -355,6 +366,14 @@ public final class ReplicaRuntime {
      */
     public CompletableFuture<TransactionReply> writeMarker(TransactionalBatchInfo write, TransactionDecision decision) {
         CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
+        UnservedRequestTracker.Request request = unserved.begin(MARKERS);
+        var unused = reply.thenAccept(written -> {
+            if (written instanceof TransactionReply.Refused refused) {
+                request.refused(refused.failure());
+            } else {
+                request.served();
+            }
+        });
         ProduceBatchRequest work = ProduceBatchRequest.ofMarker(
                 write,
                 decision,

@@ -23,6 +23,11 @@ final class RetentionEnforcer {
     private long nextSearchMs;
     private int leaderEpoch = -1;
 
+    /** When nothing last kept retention from being applied, and what does since then. Read by any thread. */
+    private volatile long unblockedMs;
+
+    private volatile String blockedReason = "";
+
     /** Set by any thread. */
     volatile RetentionHold hold = RetentionHold.NONE;
 
@@ -33,6 +38,7 @@ final class RetentionEnforcer {
         this.overdue = new OverdueRecordFinder(
                 partition, () -> nextCheckMs = partition.loop().clock().nowMs());
         this.nextCheckMs = partition.loop().clock().nowMs() + schedule.intervalMs();
+        this.unblockedMs = partition.loop().clock().nowMs();
     }
 
     /** Changed settings, and a new upload, apply with the next tick. */
@@ -62,6 +68,12 @@ final class RetentionEnforcer {
     /** Applies the retention policy, once in each interval. */
     void tick(PartitionReplica replica, PartitionLog log) {
         long nowMs = partition.loop().clock().nowMs();
+        blockedReason = isClockSound() || localRetentionMs(config, remote) < 0
+                ? overdue.blockedReason()
+                : "the broker cannot trust its clock";
+        if (blockedReason.isEmpty()) {
+            unblockedMs = nowMs;
+        }
         if (replica.isLeader() && log.remote().startOffset() > log.logStartOffset()) {
             partition.on(new ReplicaEvent.RetentionDue(log.remote().startOffset()));
         }
@@ -79,6 +91,12 @@ final class RetentionEnforcer {
                             replica.isLeader() ? deletableBelow(replica, log) : 0,
                             partition.loop().clock().wallMs()));
         }
+    }
+
+    /** Returns for how long retention has not been applied. That is about a second if all is well. Any thread. */
+    ReplicaFileMaintenance.RetentionDelay delay() {
+        return new ReplicaFileMaintenance.RetentionDelay(
+                partition.loop().clock().nowMs() - unblockedMs, blockedReason);
     }
 
     /** Returns how long records stay on the brokers, or -1 if they do not expire there. */

@@ -15,10 +15,14 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentDeleter {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentDeleter.class);
+    private static final long IDLE = Long.MAX_VALUE;
 
     private final ReplicaContext partition;
     private final Deque<FileDeletionTask> deletions = new ArrayDeque<>();
     private final BackgroundLogTaskLock work = new BackgroundLogTaskLock();
+
+    /** Since when there have always been segments to delete. Read by any thread. */
+    private volatile long busySinceMs = IDLE;
 
     SegmentDeleter(ReplicaContext partition) {
         this.partition = partition;
@@ -32,6 +36,7 @@ final class SegmentDeleter {
     private void deleteNext() {
         FileDeletionTask next = work.mayBegin() ? deletions.poll() : null;
         if (next != null) {
+            busySinceMs = Math.min(busySinceMs, partition.loop().clock().nowMs());
             work.begin();
             partition.dependencies().flushThreads().execute(() -> delete(next));
         }
@@ -62,7 +67,16 @@ final class SegmentDeleter {
 
     private void deleted() {
         work.end();
+        if (deletions.isEmpty()) {
+            busySinceMs = IDLE;
+        }
         deleteNext();
+    }
+
+    /** Returns for how long there have always been segments to delete. Any thread. */
+    long backlogMs() {
+        long sinceMs = busySinceMs;
+        return sinceMs == IDLE ? 0 : partition.loop().clock().nowMs() - sinceMs;
     }
 
     /** Runs the task once no deletion is running. Queued segments are deleted when the log is next opened. */

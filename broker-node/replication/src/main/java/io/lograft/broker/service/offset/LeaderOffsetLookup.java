@@ -10,9 +10,12 @@ import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.offset.OffsetLookupResult.Found;
 import io.lograft.broker.service.offset.OffsetLookupResult.Refused;
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
+import io.lograft.model.Problem;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +64,23 @@ public final class LeaderOffsetLookup {
         if (led.isEmpty()) {
             return CompletableFuture.completedFuture(Refused.of(leaderLookup.notLeaderError(query.partition())));
         }
-        ReplicaRuntime partition = led.get();
+        UnservedRequestTracker.Request request = led.get().unserved().begin(flowOf(query.position()));
+        return find(led.get(), query).whenComplete((result, failure) -> {
+            switch (result) {
+                case Found found -> request.served();
+                case Refused refused -> request.refused(refused.failure());
+                case null -> request.failed(failure.toString());
+            }
+        });
+    }
+
+    /** The start of a log needs neither the controller nor remote storage, so finding it says nothing about the rest. */
+    private static Flow flowOf(OffsetLookupQuery.Position position) {
+        return new Flow(
+                Problem.READS_FAILING, "offset lookups (" + position.getClass().getSimpleName() + ")");
+    }
+
+    private CompletableFuture<OffsetLookupResult> find(ReplicaRuntime partition, OffsetLookupQuery query) {
         int epoch = query.clientLeaderEpoch();
         Isolation isolation = query.isolation();
         ReplicaCheck ofLeadership = callback -> partition.queries().checkLeadership(epoch, callback);

@@ -10,8 +10,10 @@ import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import java.io.IOException;
@@ -36,6 +38,9 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     /** Null if this broker has no replica, and then the cursor is refused from the start. */
     private final ReplicaRuntime partition;
+
+    /** Null if {@code partition} is. */
+    private final FetchOutcomeReporter outcomes;
 
     private final FetchStartPosition.Style style;
     private final Isolation isolation;
@@ -86,6 +91,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
             Executor loop,
             Runnable wake) {
         this.partition = partition;
+        this.outcomes = partition == null ? null : new FetchOutcomeReporter(partition.unserved());
         this.style = start.style();
         this.isolation = start.isolation();
         this.offset = start.offset();
@@ -171,8 +177,9 @@ public final class PartitionFetchCursor implements AutoCloseable {
             if (isAtFollower) {
                 sendToLeader();
             } else {
-                refuse(new FetchDecision.Refused(
-                        LogReadFailures.of(partition.topicPartition(), failed), Optional.empty(), -1, -1, -1, -1));
+                Failure failure = LogReadFailures.of(partition.topicPartition(), failed);
+                outcomes.refused(FetchOutcomeReporter.reading(offset), failure);
+                refuse(new FetchDecision.Refused(failure, Optional.empty(), -1, -1, -1, -1));
             }
         }
         return Batches.NONE;
@@ -188,11 +195,22 @@ public final class PartitionFetchCursor implements AutoCloseable {
                     ? readDisk(origin, from, size, memory)
                     : Optional.of(readFrom(origin, from, size, limit(), memory));
             if (read.isPresent()) {
+                outcomes.read(from);
                 return noteAborted(read.get());
             }
+            outcomes.diskIsSilent(from);
         }
         phase = Phase.PREPARING;
-        when(preparation.orElseGet(this::pauseForDisk).handle((done, failure) -> failure), this::prepared);
+        CompletableFuture<Throwable> outcome = preparation
+                .orElseGet(this::pauseForDisk)
+                .handle((done, failure) -> {
+                    if (failure != null) {
+                        Throwable cause = FutureErrors.unwrap(failure);
+                        outcomes.preparationFailed(from, cause, origin.isLoss(cause));
+                    }
+                    return failure;
+                });
+        when(FetchOutcomeReporter.reading(from), outcome, this::prepared);
         return new LogReadResult.Batches(List.of(), from, 0);
     }
 
@@ -202,6 +220,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
             throws IOException {
         long end = limit();
         SegmentReadCache.Loan branch = memory.branch();
+        outcomes.beginWait(FetchOutcomeReporter.reading(from));
         try {
             Optional<ReadCommittedResult> read = partition
                     .diskThreads()
@@ -214,6 +233,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
         } catch (IOException failed) {
             branch.close();
             throw failed;
+        } finally {
+            outcomes.endWait();
         }
     }
 
@@ -333,16 +354,26 @@ public final class PartitionFetchCursor implements AutoCloseable {
             partition.followerReaders().leave();
         }
         phase = Phase.ENDED;
+        if (outcomes != null) {
+            outcomes.closed();
+        }
         if (isWatching) {
             isWatching = false;
             partition.unwatch(wake);
         }
     }
 
-    /** Handles a future's result on the loop and wakes the front, unless the cursor has ended by then. */
+    /** Waits for a step of the validation of the fetch offset. */
     <T> void when(CompletableFuture<T> future, Consumer<T> step) {
+        when(FetchOutcomeReporter.validation(offset), future, step);
+    }
+
+    /** Handles a future's result on the loop and wakes the front, unless the cursor has ended by then. */
+    private <T> void when(Flow flow, CompletableFuture<T> future, Consumer<T> step) {
+        outcomes.beginWait(flow);
         future.thenAccept(value -> loop.execute(() -> {
             if (phase != Phase.ENDED) {
+                outcomes.endWait();
                 step.accept(value);
                 wake.run();
             }
@@ -350,6 +381,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
     }
 
     void admit(int leaderEpoch) {
+        outcomes.validated(offset);
         admittedEpoch = leaderEpoch;
         phase = Phase.READING;
     }
@@ -391,6 +423,9 @@ public final class PartitionFetchCursor implements AutoCloseable {
     }
 
     void refuse(FetchDecision.Refused why) {
+        if (phase == Phase.JUDGING && outcomes != null) {
+            outcomes.refused(FetchOutcomeReporter.validation(offset), why.failure());
+        }
         refusal = Optional.of(why);
         close();
     }

@@ -73,4 +73,16 @@ final class ScrubCoreTest {
         core = new ScrubCore(
                 replicas::stream, INTERVAL_MS, 0, ScrubProgress.parse(stored).orElseThrow());
     }
+
+    @Test
+    void aPassIsOverdueOnlyForTheTimeInWhichItCouldRun() {
+        ScrubConfig hourly = new ScrubConfig(1 << 20, 3_600_000);
+        ScrubProgress begun = new ScrubProgress(1_000, 0, Optional.empty());
+
+        assertThat(hourly.overdueMs(begun, 3_606_000, 86_400_000)).isEqualTo(5_000);
+        assertThat(hourly.overdueMs(begun, 86_400_000, 60_000))
+                .as("after a long stop")
+                .isZero();
+        assertThat(ScrubConfig.OFF.overdueMs(begun, 86_400_000, 86_400_000)).isZero();
+    }
 }

@@ -1,0 +1,48 @@
+package io.lograft.broker.monitoring;
+
+import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.model.Problem;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reports the running mirrors that have failed, copy nothing or are behind.
+ *
+ * @param copies the partitions that this broker leads, by mirror
+ * @param overdueSyncsMs for how long the copying of offsets, topics and ACLs has been due, by mirror and part
+ */
+public record MirrorHealthObserver(
+        Supplier<Map<String, List<MirrorPartitionReport>>> copies,
+        Supplier<Map<String, Map<String, Long>>> overdueSyncsMs)
+        implements BrokerHealthObserver.Source {
+    @Override
+    public void observe(HealthObservations observations) {
+        copies.get().forEach((mirror, partitions) -> partitions.forEach(copy -> observe(mirror, copy, observations)));
+        overdueSyncsMs
+                .get()
+                .forEach((mirror, parts) -> parts.forEach((part, overdueMs) -> observations.addDelay(
+                        Problem.MIRROR_STALLED,
+                        Optional.empty(),
+                        "the copying of " + part + " by mirror " + mirror,
+                        overdueMs,
+                        "")));
+    }
+
+    private static void observe(String mirror, MirrorPartitionReport copy, HealthObservations observations) {
+        Optional<TopicPartition> partition = Optional.of(copy.partition());
+        String subject = "mirror " + mirror;
+        switch (copy.state()) {
+            case MirrorPartitionReport.FAILED ->
+                observations.addCondition(Problem.MIRROR_FAILED, partition, subject, copy.note());
+            // The lag would not do, because it is also large during a first copy and after a pause.
+            case MirrorPartitionReport.WAITING ->
+                observations.addCondition(Problem.MIRROR_STALLED, partition, subject, copy.note());
+            case MirrorPartitionReport.MIRRORING ->
+                observations.addDelay(Problem.MIRROR_BEHIND, partition, subject, copy.lagMs(), "");
+            default -> {}
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.lograft.broker.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.client.LograftException;
+import io.lograft.client.SendCallback;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ForwardedRequestTrackerTest {
+    private long nowMs;
+    private final UnservedRequestTracker unserved = new UnservedRequestTracker(() -> nowMs);
+    private final ForwardedRequestTracker forwarded = new ForwardedRequestTracker(unserved);
+
+    @Test
+    void recordsForAnUnreachableLeaderShowAmongManyThatAreWritten() {
+        List<SendCallback> stuck = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            forwarded.write(
+                    "orders",
+                    i % 3 == 0 ? stuck::add : sent -> sent.onCompletion(null, null),
+                    (written, failure) -> {});
+        }
+        nowMs = 20_000;
+        assertThat(unserved.unserved()).singleElement().satisfies(one -> {
+            assertThat(one.flow().name()).startsWith("writes to topic orders");
+            assertThat(one.durationMs()).isEqualTo(20_000);
+        });
+
+        stuck.forEach(sent -> sent.onCompletion(null, null));
+        assertThat(unserved.unserved()).isEmpty();
+    }
+
+    @Test
+    void aClientsMistakeLeavesNothingWaiting() {
+        LograftException unknown = new LograftException(ErrorCode.UNKNOWN_TOPIC, "no such topic");
+        forwarded.write("typo", sent -> sent.onCompletion(null, unknown), (written, failure) -> {});
+        assertThatThrownBy(() -> forwarded.write(
+                        "typo",
+                        sent -> {
+                            throw unknown;
+                        },
+                        (written, failure) -> {}))
+                .isSameAs(unknown);
+        nowMs = 5_000;
+
+        assertThat(unserved.unserved()).isEmpty();
+    }
+}
