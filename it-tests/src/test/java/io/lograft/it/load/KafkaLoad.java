@@ -43,6 +43,7 @@ public final class KafkaLoad implements AutoCloseable {
     private final List<Thread> writers = new ArrayList<>();
     private final List<KafkaReader> readers = new ArrayList<>();
     private final AtomicReference<Throwable> broken = new AtomicReference<>();
+    private UnservedClientCheck unserved;
     private volatile boolean isEnding;
 
     private KafkaLoad(Lograft cluster, int recordsPerSecond) {
@@ -78,6 +79,8 @@ public final class KafkaLoad implements AutoCloseable {
         for (int i = 0; i < READERS; i++) {
             load.readers.add(KafkaReader.start(settings, TOPIC, load.ledger, load::broke));
         }
+        // The readers are left out, because after a fault their group may wait for a member's whole session timeout.
+        load.unserved = UnservedClientCheck.start(cluster, TOPIC, load.ledger::waitingWrites, load::broke);
         return load;
     }
 
@@ -164,6 +167,7 @@ public final class KafkaLoad implements AutoCloseable {
     @Override
     public void close() {
         isEnding = true;
+        unserved.close();
         readers.forEach(KafkaReader::close);
         writers.forEach(Thread::interrupt);
     }

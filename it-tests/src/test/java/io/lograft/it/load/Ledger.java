@@ -1,8 +1,10 @@
 package io.lograft.it.load;
 
+import io.lograft.record.Murmur2;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * What is known of every record: whether it was acknowledged, where, and where a consumer saw it. Also the times between
@@ -26,6 +28,12 @@ final class Ledger {
     /** For each partition, the offset after the last one that a consumer saw. */
     private final long[] seenEnds;
 
+    /** For each partition, the offset after the last one that was acknowledged. */
+    private final long[] acknowledgedEnds;
+
+    /** No record below this number is pending, unless it is sent later. */
+    private int pendingFrom;
+
     private final AckPauses pauses;
     private int end;
     private volatile long acknowledgedCount;
@@ -35,6 +43,7 @@ final class Ledger {
 
     Ledger(int partitions) {
         seenEnds = new long[partitions];
+        acknowledgedEnds = new long[partitions];
         pauses = new AckPauses(partitions, System.nanoTime());
     }
 
@@ -63,6 +72,7 @@ final class Ledger {
         }
         outcomes.get(number >> CHUNK_BITS)[number & CHUNK - 1] = PENDING;
         end = Math.max(end, number + 1);
+        pendingFrom = Math.min(pendingFrom, number);
     }
 
     /** The offset is -1 where the leader no longer knew it. */
@@ -70,6 +80,7 @@ final class Ledger {
         outcomes.get(number >> CHUNK_BITS)[number & CHUNK - 1] = ACKNOWLEDGED;
         acknowledgedAt.get(number >> CHUNK_BITS)[number & CHUNK - 1] = offset < 0 ? 0 : place(partition, offset) + 1;
         acknowledgedCount++;
+        acknowledgedEnds[partition] = Math.max(acknowledgedEnds[partition], offset + 1);
         pauses.acknowledged(partition, System.nanoTime());
     }
 
@@ -97,6 +108,27 @@ final class Ledger {
         places[number & CHUNK - 1] = place + 1;
         seenEnds[partitionOf(place)] = Math.max(seenEnds[partitionOf(place)], offsetOf(place) + 1);
         return null;
+    }
+
+    /** Returns the oldest write without an outcome, if there is one. */
+    synchronized List<UnservedClientCheck.Wait> waitingWrites() {
+        while (pendingFrom < end && outcome(pendingFrom) != PENDING) {
+            pendingFrom++;
+        }
+        return pendingFrom == end
+                ? List.of()
+                : List.of(new UnservedClientCheck.Wait(
+                        Murmur2.partition(Payload.key(pendingFrom), seenEnds.length),
+                        "the write of record " + pendingFrom));
+    }
+
+    /** Returns the next read of each partition that has acknowledged records which no consumer has seen. */
+    synchronized List<UnservedClientCheck.Wait> waitingReads() {
+        return IntStream.range(0, seenEnds.length)
+                .filter(partition -> seenEnds[partition] < acknowledgedEnds[partition])
+                .mapToObj(partition ->
+                        new UnservedClientCheck.Wait(partition, "the read at offset " + seenEnds[partition]))
+                .toList();
     }
 
     /** True if consumers have got as far as these offsets, by partition. */

@@ -36,6 +36,7 @@ public final class RecordLoad implements AutoCloseable {
     private final List<Thread> writers = new ArrayList<>();
     private final List<Watcher> watchers = new ArrayList<>();
     private final AtomicReference<Throwable> broken = new AtomicReference<>();
+    private UnservedClientCheck unserved;
     private volatile boolean isEnding;
     private volatile boolean isClosed;
     private volatile int limit = Integer.MAX_VALUE;
@@ -71,6 +72,15 @@ public final class RecordLoad implements AutoCloseable {
             writers.add(writer);
             writer.start();
         }
+        unserved = UnservedClientCheck.start(cluster, topic, this::waits, this::broke);
+    }
+
+    private List<UnservedClientCheck.Wait> waits() {
+        List<UnservedClientCheck.Wait> waits = new ArrayList<>(ledger.waitingWrites());
+        if (shape.watchers() > 0) {
+            waits.addAll(ledger.waitingReads());
+        }
+        return waits;
     }
 
     private void broke(Throwable cause) {
@@ -191,6 +201,7 @@ public final class RecordLoad implements AutoCloseable {
         for (Watcher watcher : watchers) {
             watcher.finish(deadline);
         }
+        unserved.close();
         check();
     }
 
@@ -227,6 +238,7 @@ public final class RecordLoad implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        unserved.close();
         watchers.forEach(Watcher::close);
         producers.forEach(producer -> producer.close(Duration.ZERO));
     }

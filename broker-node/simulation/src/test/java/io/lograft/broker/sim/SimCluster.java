@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -68,6 +69,7 @@ public final class SimCluster {
     private final SimWorld world;
     private final SimNetwork network;
     private final SimChecker checker;
+    private final UnservedClientChecker unserved;
     private final CompactionChecker compactions = new CompactionChecker(this);
     private final TransactionChecker transactionChecker = new TransactionChecker();
     private final SimWorkload workload;
@@ -101,6 +103,9 @@ public final class SimCluster {
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
     private boolean isHealed;
+    /** Present from {@link #steadyClients} until {@link #heal}. */
+    private OptionalLong steadySinceMs = OptionalLong.empty();
+
     private boolean isLost;
     private long followerBatches;
     private long clockAheadMsMin;
@@ -134,6 +139,7 @@ public final class SimCluster {
         this.tenant = tenant;
         this.network = new SimNetwork(world);
         this.checker = new SimChecker(this);
+        this.unserved = new UnservedClientChecker(this);
         this.mutation = mutation;
         FlushMode drawn = tenant.isPresent() || world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
         boolean isPlain = mutation == Mutation.NONE && workload == SimWorkload.PLAIN;
@@ -199,6 +205,7 @@ public final class SimCluster {
         await("the topic to be made", this::makeTopic);
         queues.ifPresent(SimQueues::supervise);
         transactions.ifPresent(SimTransactions::begin);
+        transactions.ifPresent(some -> unserved.watch("a transactional id", partitions(), () -> steadyPauseMs(some)));
         faults.run();
         heal();
         tiering.ifPresent(some -> await("the uploads to be turned on", some::turnOn));
@@ -405,6 +412,11 @@ public final class SimCluster {
         transactionChecker.verifyAtRest(partitions);
     }
 
+    /** Until they are steady, the transactional producers lose their requests themselves. */
+    private long steadyPauseMs(SimTransactions some) {
+        return Math.min(some.longestPauseMs(), world.nowMs() - steadySinceMs.orElse(world.nowMs()));
+    }
+
     boolean hasTransactions() {
         return workload.hasTransactions();
     }
@@ -448,6 +460,11 @@ public final class SimCluster {
         awaitRest();
     }
 
+    /** The consumers read their partitions again, and never stay away from now on. */
+    void rereadWithoutPauses() {
+        consumers.forEach(SimConsumer::rereadWithoutPauses);
+    }
+
     public Optional<SimTiering> tiering() {
         return tiering;
     }
@@ -487,6 +504,7 @@ public final class SimCluster {
 
     /** The clients go on, but lose and delay no more requests, so that their progress depends on the brokers alone. */
     void steadyClients() {
+        steadySinceMs = OptionalLong.of(world.nowMs());
         isHealed = true;
     }
 
@@ -497,6 +515,7 @@ public final class SimCluster {
 
     public void heal() {
         world.trace(() -> "HEALED");
+        steadySinceMs = OptionalLong.empty();
         isHealed = true;
         network.healAll();
         producers.forEach(SimProducer::stop);
@@ -603,6 +622,10 @@ public final class SimCluster {
 
     public SimChecker checker() {
         return checker;
+    }
+
+    public UnservedClientChecker unserved() {
+        return unserved;
     }
 
     public SimWorkload workload() {

@@ -18,6 +18,9 @@ import java.util.TreeMap;
  * to be told, and goes back to where the logs part.
  */
 final class SimConsumer {
+    /** A consumer that pauses for longer is not waiting for the cluster. */
+    private static final int RETRY_MS_MAX = 5_000;
+
     private final SimCluster cluster;
     private final SimWorld world;
     private final int id;
@@ -25,6 +28,10 @@ final class SimConsumer {
     private long position;
     private int lastReadEpoch = -1;
     private boolean isGone;
+    private boolean takesPauses = true;
+
+    /** When it last got on, had nothing to read, or came back from a long pause. */
+    private long servedMs;
     /** What it has read and still takes for true, by base offset. */
     private final NavigableMap<Long, SimBatch> history = new TreeMap<>();
 
@@ -34,6 +41,8 @@ final class SimConsumer {
         this.id = id;
         this.partition = partition;
         world.after(1, this::ask);
+        servedMs = world.nowMs();
+        cluster.unserved().watch("consumer " + id, List.of(partition), () -> isGone ? 0 : world.nowMs() - servedMs);
     }
 
     /** Its topic was deleted. */
@@ -52,6 +61,11 @@ final class SimConsumer {
         lastReadEpoch = -1;
     }
 
+    void rereadWithoutPauses() {
+        takesPauses = false;
+        rewind();
+    }
+
     private void ask() {
         if (isGone) {
             return;
@@ -60,7 +74,11 @@ final class SimConsumer {
             rewind();
         }
         // Now and then it stays away until a new leader has written past its position.
-        world.after(world.between(5, world.chance(0.005) ? 10_000 : 60), this::ask);
+        int pauseMs = world.between(5, takesPauses && world.chance(0.005) ? 10_000 : 60);
+        world.after(pauseMs, this::ask);
+        if (pauseMs > RETRY_MS_MAX || position >= cluster.checker().committedEnd(partition)) {
+            servedMs = world.nowMs() + pauseMs;
+        }
         PartitionImage known = cluster.partitionImage(partition).orElse(null);
         if (known == null || !known.hasLeader()) {
             return;
@@ -162,6 +180,7 @@ final class SimConsumer {
             return;
         }
         for (SimBatch batch : batches) {
+            servedMs = Math.max(servedMs, world.nowMs());
             boolean isAround = lastReadEpoch < 0
                     && batch.header().baseOffset() < position
                     && batch.header().lastOffset() >= position;

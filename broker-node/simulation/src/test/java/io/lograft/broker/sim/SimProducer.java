@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -58,6 +59,7 @@ final class SimProducer {
                         : cluster.workload().hasQueue() || cluster.tiering().isPresent() ? 4 : 1);
         this.known = cluster.partitionImage(partition).orElse(null);
         world.after(1, this::act);
+        cluster.unserved().watch("producer " + id, List.of(partition), this::waitMs);
     }
 
     void stop() {

@@ -127,6 +127,13 @@ public enum Invariant {
     /** A broker that is well again loses its verdicts. */
     VERDICTS_END,
 
+    // ---- findings
+    /** If a well-behaved client has not been served for 30 seconds, a finding names the place. */
+    UNSERVED_IS_NAMED,
+
+    /** Soon after the faults, the cluster has no finding that makes it unhealthy. */
+    FINDINGS_END,
+
     // ---- damaged files
     /** A broker never destroys the last intact copy of a record. */
     LAST_COPY_KEPT,

@@ -7,6 +7,7 @@ import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
+import java.util.List;
 
 /** Reads committed records from the leader, and has each read checked. */
 final class CheckedReader {
@@ -22,10 +23,19 @@ final class CheckedReader {
     private long deletedBelowAtFetch;
     private String lastRefusal = "";
     private boolean isRoaming;
+    private long polledMs;
+
+    /** When it last got on, jumped, or had nothing to read. */
+    private long servedMs;
+
+    private long servedPosition = -1;
 
     CheckedReader(DamagedCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
+        cluster.machines()
+                .unserved()
+                .watch("the reader", List.of(DamagedCluster.EVENTS), () -> Math.max(0, polledMs - servedMs));
     }
 
     /** Jumps to a random offset now and then, until the next {@link #readFrom}. */
@@ -50,6 +60,11 @@ final class CheckedReader {
     /** Polls for the rest of the run. */
     void poll() {
         world.after(world.between(10, 50), this::poll);
+        polledMs = world.nowMs();
+        if (position != servedPosition || position >= cluster.committed().end() || isAtLimit()) {
+            servedPosition = position;
+            servedMs = polledMs;
+        }
         if (isRoaming && world.chance(0.03)) {
             seek(world.between(0, (int) cluster.committed().end()));
         }
@@ -63,6 +78,11 @@ final class CheckedReader {
             }
             cursor.refusal().ifPresent(this::refused);
         }
+    }
+
+    /** A reader that stands at an open transaction waits for its producer. */
+    private boolean isAtLimit() {
+        return cursor != null && cursor.highWatermark() >= 0 && !cursor.isBehind();
     }
 
     private void read() {

@@ -127,6 +127,11 @@ public final class SimTiering {
         }
     }
 
+    /** Has the store refuse all calls until it heals. */
+    public void refuseAllCalls() {
+        bucket.troubleAll(SimBucket.Trouble.REFUSED);
+    }
+
     private void turnOffOrOn() {
         if (cluster.isHealed()) {
             return;
