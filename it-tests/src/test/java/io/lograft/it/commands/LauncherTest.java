@@ -8,6 +8,7 @@ import io.lograft.it.fixtures.StartCaches;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -266,6 +267,20 @@ class LauncherTest {
                         .run(TIMEOUT, "sh", "-c", line, directory.toString())
                         .orFail())
                 .isEqualTo("1 300\n");
+    }
+
+    @Test
+    void theCpuLimitOfAVersionOneControlGroupCountsToo() throws Exception {
+        Path service = Files.createDirectories(directory.resolve("cpu/service"));
+        for (Path group : List.of(service, service.getParent())) {
+            Files.writeString(group.resolve("cpu.cfs_quota_us"), group.equals(service) ? "25000\n" : "-1\n");
+            Files.writeString(group.resolve("cpu.cfs_period_us"), "100000\n");
+        }
+        String line = ". bin/jvm-options; cores=64; count_memory; keep_to_limits $0 /service; echo $cores";
+        assertThat(Shell.inRoot()
+                        .run(TIMEOUT, "sh", "-c", line, directory.toString())
+                        .orFail())
+                .isEqualTo("1\n");
     }
 
     @Test
