@@ -40,6 +40,9 @@ public record Failure(
     /** The detail that is present if the limit {@code publish-streams} ended a stream that had begun to write. */
     public static final String MAY_BE_WRITTEN = "may_be_written";
 
+    /** The detail that is present if the broker speaks no TLS, or a certificate is not accepted. Only the SDK sets it. */
+    public static final String TLS_MISMATCH = "tls_mismatch";
+
     private static final String TOPIC_ID = "topic_id";
     private static final String DENIAL = "denial";
 

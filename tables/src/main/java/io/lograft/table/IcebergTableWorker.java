@@ -44,7 +44,8 @@ final class IcebergTableWorker {
         this.group = group;
     }
 
-    static CliCommandResult run(IcebergExportParameters job, CliContext context) throws IOException {
+    static CliCommandResult run(IcebergExportParameters job, CliContext context)
+            throws IOException, InterruptedException {
         try (Lograft cluster = context.connect();
                 TableWorkerContext setup = TableWorkerContext.of(job, context, cluster);
                 TableWorkerGroupMember group = new TableWorkerGroupMember(cluster, job);
@@ -64,6 +65,9 @@ final class IcebergTableWorker {
             while (!(isEnding()
                     && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
                 Set<String> assigned = group.poll(TURN);
+                setup.start().fatalFailure().ifPresent(failure -> {
+                    throw failure;
+                });
                 if (isSignalled) {
                     tasks().forEach(IcebergTableWriterTask::stop);
                 } else if (!job.isUntilEnd()) {

@@ -69,6 +69,9 @@ final class IcebergTableWriterTask implements Runnable {
     private long maintenanceDueNs;
     private int failureCount;
 
+    /** Those of the consecutive failures that came before the worker had started. */
+    private int startFailureCount;
+
     /** The last failure, which stays in the table's status until a round succeeds. */
     private String failure = "";
 
@@ -138,6 +141,8 @@ final class IcebergTableWriterTask implements Runnable {
             round(catalog);
         } catch (IOException | RuntimeException failed) {
             LOG.debug("a round of topic {} has failed", topic, failed);
+            boolean isStarting = setup.start().roundFailed(topic, failed);
+            startFailureCount += isStarting ? 1 : 0;
             backOff(State.WAITING, TableFailureFormatter.of(failed));
         }
     }
@@ -187,6 +192,8 @@ final class IcebergTableWriterTask implements Runnable {
         }
         failure = "";
         failureCount = 0;
+        startFailureCount = 0;
+        setup.start().roundSucceeded();
         reportBlockedReason(topicState);
         isAtEnd |= hasCaughtUp && goal.left(proven) == 0;
     }
@@ -285,7 +292,7 @@ final class IcebergTableWriterTask implements Runnable {
         source.close();
         failure = state == State.WAITING ? reason : "";
         failureCount++;
-        if (job.isUntilEnd() && (state == State.STOPPED || failureCount == FAILURES_MAX)) {
+        if (job.isUntilEnd() && (state == State.STOPPED || failureCount - startFailureCount == FAILURES_MAX)) {
             reportState(State.STOPPED, reason);
             stop();
             return;

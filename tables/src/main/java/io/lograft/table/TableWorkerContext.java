@@ -6,6 +6,8 @@ import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Deadline;
+import io.lograft.cli.StartupRetry;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.client.Lograft;
@@ -39,21 +41,23 @@ record TableWorkerContext(
         TableFileStore store,
         Map<String, String> catalogConfig,
         TableWorkerMemoryBudget memory,
+        TableWorkerStartPolicy start,
         Consumer<String> warnings)
         implements AutoCloseable {
 
     /** Creates the context, and throws if an option is invalid. */
-    static TableWorkerContext of(IcebergExportParameters job, CliContext context, Lograft cluster) throws IOException {
+    static TableWorkerContext of(IcebergExportParameters job, CliContext context, Lograft cluster)
+            throws IOException, InterruptedException {
         TableFileStore store = storeOf(job);
         Map<String, String> catalogConfig = job.catalogConfig().isPresent()
                 ? catalogConfig(job.catalogConfig().get())
                 : Map.of();
-        job.topics().forEach(topic -> context.checkTopic(cluster, topic));
+        StartupRetry startup = new StartupRetry(context, job.startTimeout());
+        startup.run(() -> job.topics().forEach(topic -> context.checkTopic(cluster, topic)));
         return new TableWorkerContext(
                 job,
                 cluster,
-                job.registry()
-                        .externalRegistry(context, cluster)
+                startup.call(() -> job.registry().externalRegistry(context, cluster))
                         .map(ParsedSchemaFetcher::of)
                         .orElseGet(() ->
                                 ParsedSchemaFetcher.builtIn(cluster.admin().schemas())),
@@ -61,6 +65,7 @@ record TableWorkerContext(
                 catalogConfig,
                 new TableWorkerMemoryBudget(
                         Runtime.getRuntime().maxMemory(), job.topics().size()),
+                new TableWorkerStartPolicy(() -> new Deadline(job.startTimeout())),
                 line -> context.err().println("warning: " + TerminalEscaper.escapeLine(line)));
     }
 

@@ -177,10 +177,13 @@ public final class BrokerMain {
             out.println("lograft " + BrokerNode.version());
             return 0;
         }
-        LoadedBrokerConfig reading = ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
-        return arguments.verb() == BrokerStartStopArguments.Verb.STOP
-                ? stop(arguments, reading.config(), new BrokerDirectoryLayout(reading.config()))
-                : start(arguments, reading, Return.ONCE_READY);
+        BrokerConfigDnsWaiter.ConfigReader reader =
+                () -> ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
+        if (arguments.verb() == BrokerStartStopArguments.Verb.STOP) {
+            BrokerConfig config = reader.read().config();
+            return stop(arguments, config, new BrokerDirectoryLayout(config));
+        }
+        return start(arguments, BrokerConfigDnsWaiter.of(err).await(reader), Return.ONCE_READY);
     }
 
     /**
@@ -195,9 +198,10 @@ public final class BrokerMain {
             return 1;
         }
 
-        KafkaServerProperties file =
-                KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachineProbe.real());
-        LoadedBrokerConfig reading = ConfigLoader.read(file, environment);
+        LoadedBrokerConfig reading = BrokerConfigDnsWaiter.of(err)
+                .await(() -> ConfigLoader.read(
+                        KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachineProbe.real()),
+                        environment));
         Map<String, String> read = new TreeMap<>(reading.changes());
         // The background process does not see the PLAINTEXT listener, so it gets the security mode that this process
         // derived and checks.

@@ -3,14 +3,18 @@ package io.lograft.cli.cluster;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.StartTimeoutOption;
+import io.lograft.cli.StartupRetry;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code cluster events}: prints or follows the cluster's recent events, such as leader and ISR changes. */
@@ -29,6 +33,9 @@ final class EventsCommand extends ConnectedCommand {
             description = "Keep running, and print events as they happen.")
     private boolean isFollowing;
 
+    @Mixin
+    private StartTimeoutOption startTimeout;
+
     private long index;
     /**
      * The events printed for that index. The controller changes without a new index, so the last index is asked for
@@ -39,7 +46,9 @@ final class EventsCommand extends ConnectedCommand {
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         Operations operations = cluster.admin().operations();
-        printNew(context, operations.events(0));
+        StartupRetry start = new StartupRetry(
+                context, startTimeout.orElse(isFollowing ? StartTimeoutOption.UNLIMITED : Duration.ZERO));
+        printNew(context, start.call(() -> operations.events(0)));
         boolean wasAnswered = true;
         while (isFollowing && context.out().flushChecked()) {
             Thread.sleep(POLL_MS);

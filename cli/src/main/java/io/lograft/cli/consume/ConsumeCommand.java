@@ -3,6 +3,8 @@ package io.lograft.cli.consume;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.StartTimeoutOption;
+import io.lograft.cli.StartupRetry;
 import io.lograft.cli.TimestampParser;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -112,6 +114,9 @@ public final class ConsumeCommand extends ConnectedCommand {
     @Mixin
     private ConsumeSchemaDecodeOptions decode;
 
+    @Mixin
+    private StartTimeoutOption startTimeout;
+
     /** The mutually exclusive options that select the start offset. */
     static final class Start {
         @Option(names = "--from-beginning", description = "Begin at the oldest record. Default: read only new records.")
@@ -149,32 +154,36 @@ public final class ConsumeCommand extends ConnectedCommand {
     }
 
     @Override
-    protected CliCommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         topics.addAll(namedTopics);
-        if (include != null) {
-            addMatching(cluster, checked("--include", include, Pattern::compile));
-        }
         RecordOutputTemplate recordFormat = checked("--format", format, RecordOutputTemplate::new);
         ConsumeStartOffset from = checked(start.timestamp == null ? "--offset" : "--timestamp", start, Start::offset);
-        check(!topics.isEmpty(), "a topic is missing");
-        check(topics.size() == 1 || partition == null, "--partition is for one topic");
+        check(!topics.isEmpty() || include != null, "a topic is missing");
         check(start.last == null || start.last >= 0, "--last " + start.last + " is negative");
         check(
                 maxMessages > 0 || maxMessages == NO_LIMIT,
                 "--max-messages " + maxMessages + " is neither positive nor -1, which means no limit");
-        topics.forEach(topic -> context.checkTopic(cluster, topic));
         check(timeoutMs == null || timeoutMs > 0, "--timeout-ms " + timeoutMs + " is not positive");
+        boolean isEndless = !isUntilEnd && maxMessages == NO_LIMIT && timeoutMs == null;
+        StartupRetry startup = new StartupRetry(
+                context, startTimeout.orElse(isEndless ? StartTimeoutOption.UNLIMITED : Duration.ZERO));
+        if (include != null) {
+            Pattern names = checked("--include", include, Pattern::compile);
+            startup.run(() -> addMatching(cluster, names));
+        }
+        check(topics.size() == 1 || partition == null, "--partition is for one topic");
+        startup.run(() -> topics.forEach(topic -> context.checkTopic(cluster, topic)));
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
-        ConsumeOutputDecoder decoding = decode.decoding(context, cluster);
+        ConsumeOutputDecoder decoding = startup.call(() -> decode.decoding(context, cluster));
         try (RecordPrinter printer = new RecordPrinter(
                 context, recordFormat, isDetailed ? RecordJson::detailed : RecordJson::of, decoding, silenceMax)) {
             if (group == null) {
                 ConsumeStartOffset defaultStart = isUntilEnd ? ConsumeStartOffset.BEGINNING : ConsumeStartOffset.END;
                 StandaloneConsumeLoop.Task task = new StandaloneConsumeLoop.Task(
                         topics, partition, from == null ? defaultStart : from, limit, isUntilEnd, isolation, ownRack);
-                new StandaloneConsumeLoop(task, printer).run(cluster);
+                new StandaloneConsumeLoop(task, printer).run(cluster, startup);
             } else {
                 GroupConsumeLoop.Task task = new GroupConsumeLoop.Task(
                         topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);

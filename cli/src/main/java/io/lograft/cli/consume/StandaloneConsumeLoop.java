@@ -1,6 +1,7 @@
 package io.lograft.cli.consume;
 
 import io.lograft.cli.CliContext;
+import io.lograft.cli.StartupRetry;
 import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -48,19 +49,14 @@ final class StandaloneConsumeLoop {
     }
 
     /** Reads until the limit, the end, or until the output has no reader. */
-    void run(Lograft cluster) {
+    void run(Lograft cluster, StartupRetry startup) throws InterruptedException {
         ConsumerOptions options = ConsumerOptions.builder()
                 .isolation(task.isolation())
                 .rack(task.rack())
                 .build();
         if (!task.isUntilEnd()) {
             try (Consumer consumer = cluster.consumer(options)) {
-                if (task.partition() == null) {
-                    consumer.assignTopics(task.topics());
-                } else {
-                    consumer.assign(partitions(consumer));
-                }
-                task.start().seek(consumer, cluster.admin(), consumer.assignment());
+                startup.run(() -> assignAndSeek(consumer, cluster.admin()));
                 print(consumer, Map.of());
             }
             return;
@@ -79,6 +75,15 @@ final class StandaloneConsumeLoop {
                 readToEnd(consumer, cluster.admin(), List.copyOf(later));
             }
         }
+    }
+
+    private void assignAndSeek(Consumer consumer, Admin admin) {
+        if (task.partition() == null) {
+            consumer.assignTopics(task.topics());
+        } else {
+            consumer.assign(partitions(consumer));
+        }
+        task.start().seek(consumer, admin, consumer.assignment());
     }
 
     private List<TopicPartition> partitions(Consumer consumer) {

@@ -4,6 +4,8 @@ import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.StartTimeoutOption;
+import io.lograft.cli.StartupRetry;
 import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Admin;
@@ -15,6 +17,7 @@ import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.Groups;
 import io.lograft.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code cluster top}: shows the busiest topics, clients and groups, and refreshes them periodically. */
@@ -53,6 +57,9 @@ public final class TopCommand extends ConnectedCommand {
     @Option(names = "--rows", paramLabel = "N", description = "Rows in each table. Default: 10.")
     private int rows = 10;
 
+    @Mixin
+    private StartTimeoutOption startTimeout;
+
     private final GroupConsumeRateTracker commitRates = new GroupConsumeRateTracker();
 
     @Override
@@ -60,7 +67,9 @@ public final class TopCommand extends ConnectedCommand {
         if (rows < 1) {
             throw wrongUsage("--rows must be at least 1, not " + rows);
         }
-        ClusterTopView first = sample(cluster.admin());
+        StartupRetry start =
+                new StartupRetry(context, startTimeout.orElse(isOnce ? Duration.ZERO : StartTimeoutOption.UNLIMITED));
+        ClusterTopView first = start.call(() -> sample(cluster.admin()));
         if (isOnce) {
             return withRates(cluster.admin(), first).result(rows);
         }

@@ -7,6 +7,8 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.LineReader;
+import io.lograft.cli.StartTimeoutOption;
+import io.lograft.cli.StartupRetry;
 import io.lograft.cli.Terminal;
 import io.lograft.client.Acks;
 import io.lograft.client.Lograft;
@@ -117,6 +119,9 @@ public final class ProduceCommand extends ConnectedCommand {
     @Mixin
     private ProduceSchemaOptions encode;
 
+    @Mixin
+    private StartTimeoutOption startTimeout;
+
     @Spec
     private CommandSpec spec;
 
@@ -132,17 +137,19 @@ public final class ProduceCommand extends ConnectedCommand {
     }
 
     @Override
-    protected CliCommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         ProduceLineParser records = new ProduceLineParser(topic, lineOptions());
         ProducerOptions options = producerOptions();
-        context.checkTopic(cluster, topic);
+        // Nothing shows whether the input is endless, so the command waits only if the option says so.
+        StartupRetry start = new StartupRetry(context, startTimeout.orElse(Duration.ZERO));
+        start.run(() -> context.checkTopic(cluster, topic));
         if (partition != null) {
             CliContext.partition(topic, partition);
         }
         if (delay != null) {
-            ProduceDelayRetentionChecker.check(cluster.admin(), topic, delay, context.err());
+            start.run(() -> ProduceDelayRetentionChecker.check(cluster.admin(), topic, delay, context.err()));
         }
-        UnaryOperator<ProducerRecord> encoding = encode.encoding(cluster);
+        UnaryOperator<ProducerRecord> encoding = start.call(() -> encode.encoding(cluster));
         StoppableInputStream stdin = new StoppableInputStream(System.in);
         LineReader lines = new LineReader(new BomDecodingInputStream(stdin), stdin::isStopped);
         CliFailure unreadable = null;

@@ -4,6 +4,8 @@ import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.StartTimeoutOption;
+import io.lograft.cli.StartupRetry;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -21,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -78,6 +81,9 @@ final class QueueWorkCommand extends QueueSubcommand {
     @Option(names = "--until-empty", description = "End when the queue has no unfinished record.")
     private boolean isUntilEmpty;
 
+    @Mixin
+    private StartTimeoutOption startTimeout;
+
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private final AtomicLong acknowledged = new AtomicLong();
@@ -89,8 +95,9 @@ final class QueueWorkCommand extends QueueSubcommand {
             throw wrongUsage("--concurrency must be from 1 to " + CONCURRENCY_MAX + ", not " + concurrency);
         }
         PerRecordProcessRunner program = new PerRecordProcessRunner(command, context.out(), context.err());
-        QueueOptions options = QueueOptions.defaults().withClientId("lograft-queue-work");
-        try (QueueConsumer worker = cluster.queue(queue, options).subscribe(topics.toArray(String[]::new))) {
+        StartupRetry start = new StartupRetry(
+                context, startTimeout.orElse(isUntilEmpty ? StartTimeoutOption.OF_JOB : StartTimeoutOption.UNLIMITED));
+        try (QueueConsumer worker = start.call(() -> join(cluster))) {
             context.gracefulExit().onSignal(end::countDown, SHUTDOWN_TIMEOUT, program::kill);
             Thread.ofPlatform().daemon().name("queue work").start(() -> {
                 try {
@@ -109,6 +116,17 @@ final class QueueWorkCommand extends QueueSubcommand {
         }
         record Worked(String queue, long acknowledged, long failedAttempts) {}
         return CliCommandResult.onlyAsDocument(new Worked(queue, acknowledged.get(), failed.get()));
+    }
+
+    /** Each attempt is a new member, because a failed one may still be leaving the queue. */
+    private QueueConsumer join(Lograft cluster) {
+        QueueConsumer worker = cluster.queue(queue, QueueOptions.defaults().withClientId("lograft-queue-work"));
+        try {
+            return worker.subscribe(topics);
+        } catch (LograftException failed) {
+            worker.close();
+            throw failed;
+        }
     }
 
     private void awaitEnd(CliContext context, Lograft cluster) throws InterruptedException {

@@ -11,6 +11,7 @@ import java.util.Optional;
  * options document each component.
  *
  * @param maintenanceInterval zero disables table maintenance
+ * @param startTimeout how long to wait for the cluster at first, and then for the bucket and the catalog
  */
 public record IcebergExportParameters(
         List<String> topics,
@@ -24,7 +25,8 @@ public record IcebergExportParameters(
         Duration maintenanceInterval,
         Optional<Adoption> adoption,
         boolean acceptsGaps,
-        boolean isUntilEnd) {
+        boolean isUntilEnd,
+        Duration startTimeout) {
 
     /** How buckets are reached. */
     public record Bucket(Optional<String> endpoint, Optional<String> region, String credentials) {}

@@ -4,6 +4,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.Main;
+import io.lograft.cli.StartTimeoutOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -140,6 +142,9 @@ final class IcebergTableRunCommand implements Callable<Integer> {
             description = "That registry's security directory.")
     private Path registrySecurity;
 
+    @Mixin
+    private StartTimeoutOption startTimeout;
+
     @Override
     public Integer call() throws InterruptedException, IOException {
         CliContext context = CliContext.of(spec);
@@ -170,7 +175,8 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 upkeepInterval,
                 Optional.ofNullable(adoption),
                 acceptsGaps,
-                isUntilEnd);
+                isUntilEnd,
+                startTimeout.orElse(isUntilEnd ? StartTimeoutOption.OF_JOB : StartTimeoutOption.UNLIMITED));
     }
 
     private static Optional<String> first(String... values) {

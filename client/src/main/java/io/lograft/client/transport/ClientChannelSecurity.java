@@ -14,11 +14,14 @@ import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.wire.CallHeaders;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** Configures TLS on the SDK's gRPC channels, and adds authentication and other headers to its calls. */
@@ -71,6 +74,14 @@ public final class ClientChannelSecurity implements ClientInterceptor {
             return "the broker speaks no TLS: its cluster is open, so remove --security and LOGRAFT_SECURITY";
         }
         return Certificates.complaint(cause).orElse(cause.getMessage());
+    }
+
+    /** Returns true if a connection failed because the TLS settings of the client and the broker do not fit. */
+    static boolean isTlsMismatch(Throwable cause) {
+        return Stream.of(cause, cause.getCause())
+                .anyMatch(failure -> failure instanceof SSLException
+                        && !(failure instanceof SslHandshakeTimeoutException)
+                        && !(failure instanceof SslClosedEngineException));
     }
 
     @Override

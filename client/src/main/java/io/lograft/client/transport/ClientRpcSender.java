@@ -263,6 +263,9 @@ public final class ClientRpcSender {
         String why =
                 cause == null || cause.getMessage() == null ? "" : " (" + ClientChannelSecurity.reason(cause) + ")";
         Failure failure = error.failure().withSuffix(why);
+        if (cause != null && ClientChannelSecurity.isTlsMismatch(cause)) {
+            return failure.withDetail(Failure.TLS_MISMATCH, true);
+        }
         return isConnectionRefused(cause) ? failure.withRemedy(Failure.Remedy.START_BROKER) : failure;
     }
 

@@ -112,7 +112,7 @@ public final class S3TableFileStore implements TableFileStore {
                 return call.on(bucket, parts.group(2));
             } catch (ObjectStoreException failed) {
                 if (attempt == ATTEMPTS) {
-                    throw new IOException(failed.getMessage());
+                    throw new IOException(failed.getMessage(), failed);
                 }
             }
         }

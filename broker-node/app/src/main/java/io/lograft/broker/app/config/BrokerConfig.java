@@ -6,7 +6,9 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A broker's complete static configuration, with one record for each component. Immutable; created by
@@ -43,6 +45,17 @@ public record BrokerConfig(
         OperationsConfig operations,
         SecurityConfig security,
         HeapBudget heap) {
+
+    /** Returns the addresses of all listeners. */
+    public List<HostPort> listeners() {
+        return Stream.of(
+                        Stream.of(network.grpc(), network.raft(), network.http()),
+                        registry.listener().stream(),
+                        rest.stream(),
+                        network.kafka().listeners().stream().map(KafkaListenerConfig.Listener::address))
+                .flatMap(part -> part)
+                .toList();
+    }
 
     /** Returns true if the configuration lists this broker as a voter. */
     public boolean isVoter() {

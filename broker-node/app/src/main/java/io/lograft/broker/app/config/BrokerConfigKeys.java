@@ -154,7 +154,7 @@ final class BrokerConfigKeys {
                     counts.put(address.getHostAddress(), Math.clamp(Long.parseLong(count), 0, Integer.MAX_VALUE));
                 }
             } catch (UnknownHostException unknown) {
-                throw new IllegalArgumentException("the name " + host + " does not resolve", unknown);
+                throw new IllegalArgumentException(host, unknown);
             }
         }
         return counts;

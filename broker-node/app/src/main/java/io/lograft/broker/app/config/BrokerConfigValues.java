@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.report.SecretRedactor;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingValue;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,10 @@ final class BrokerConfigValues {
         try {
             return key.read(setting.text());
         } catch (IllegalArgumentException e) {
+            // A parser that resolves names gives the name as its message.
+            if (e.getCause() instanceof UnknownHostException) {
+                throw ConfigException.ofUnknownName(key.key(), e.getMessage());
+            }
             String detail =
                     e.getMessage() == null || e instanceof NumberFormatException ? "" : " (" + e.getMessage() + ")";
             throw refusal(key, setting, detail, key.allowed());

@@ -19,8 +19,13 @@ public final class ConfigException extends Exception {
      * @param key the key as the user wrote it
      * @param text the complete message, used if this is the only error
      * @param advice the message without the key and its origin, used in a list
+     * @param isUnknownName true if the value is well-formed, but has a host name that does not resolve now
      */
-    record Fault(String key, String text, String advice) {}
+    record Fault(String key, String text, String advice, boolean isUnknownName) {
+        Fault(String key, String text, String advice) {
+            this(key, text, advice, false);
+        }
+    }
 
     private final transient List<Fault> faults;
 
@@ -38,6 +43,17 @@ public final class ConfigException extends Exception {
     ConfigException(List<Fault> faults, String advice) {
         super(faults.size() == 1 ? faults.get(0).text() : list(faults) + (advice.isEmpty() ? "" : "\n" + advice));
         this.faults = List.copyOf(faults);
+    }
+
+    /** Returns an exception for a host name that does not resolve, in a setting that is otherwise valid. */
+    public static ConfigException ofUnknownName(String key, String host) {
+        String fault = "the name " + host + " does not resolve";
+        return new ConfigException(List.of(new Fault(key, key + ": " + fault, fault, true)));
+    }
+
+    /** Returns true if the configuration may become valid once DNS knows its host names. */
+    public boolean isOnlyAboutUnknownNames() {
+        return !faults.isEmpty() && faults.stream().allMatch(Fault::isUnknownName);
     }
 
     /** The faults of single settings; none where it is about the configuration as a whole. */

@@ -4,8 +4,6 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.HostPort;
-import io.lograft.broker.app.config.KafkaListenerConfig;
-import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.config.SecurityConfig;
 import io.lograft.broker.app.config.StorageConfig;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,12 +108,7 @@ public record InsecureListenerGuard(BrokerConfig config) {
      * its port reports that.
      */
     private String beyondLoopback() {
-        NetworkConfig network = config.network();
-        return Stream.concat(
-                        Stream.concat(
-                                Stream.of(network.grpc(), network.raft(), network.http()),
-                                Stream.concat(config.registry().listener().stream(), config.rest().stream())),
-                        network.kafka().listeners().stream().map(KafkaListenerConfig.Listener::address))
+        return config.listeners().stream()
                 .filter(listener -> Optional.ofNullable(
                                 GrpcAndHttpListeners.address(listener).getAddress())
                         .filter(address -> !address.isLoopbackAddress())

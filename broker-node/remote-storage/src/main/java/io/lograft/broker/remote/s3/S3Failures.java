@@ -38,6 +38,14 @@ final class S3Failures {
         return oneLine(redact(used, reason));
     }
 
+    /** Returns true if the store does not know the access key, or the secret key is wrong. */
+    static boolean isWrongKey(RuntimeException failure) {
+        return failure instanceof AwsServiceException refusal
+                && refusal.awsErrorDetails() != null
+                && String.valueOf(refusal.awsErrorDetails().errorCode())
+                        .matches("InvalidAccessKeyId|SignatureDoesNotMatch");
+    }
+
     /** Explains a response that no S3 store would send. */
     static String notS3(BucketAddress bucket) {
         return "the answer is not one of S3; check " + bucket.names().of("endpoint");

@@ -309,7 +309,11 @@ public final class S3Store implements ObjectStore {
         try {
             credentials = source.provider().resolveCredentials();
         } catch (RuntimeException failed) {
-            throw unavailable(action, subject, S3Failures.ofSource(failed, bucket));
+            ObjectStoreException missing = unavailable(action, subject, S3Failures.ofSource(failed, bucket));
+            // A file or a service may provide a key later, but the variables of a process do not change.
+            throw bucket.credentials().equals("environment")
+                    ? ObjectStoreException.wrongCredentials(missing.getMessage())
+                    : missing;
         }
         try {
             return request.apply(AwsRequestOverrideConfiguration.builder()
@@ -321,7 +325,9 @@ public final class S3Store implements ObjectStore {
             if (failed instanceof NoSuchKeyException && action != Action.WRITE && action != Action.LIST) {
                 throw ObjectStoreException.missing(subject);
             }
-            throw unavailable(action, subject, S3Failures.explain(failed, bucket, action.permission, credentials));
+            ObjectStoreException refusal =
+                    unavailable(action, subject, S3Failures.explain(failed, bucket, action.permission, credentials));
+            throw S3Failures.isWrongKey(failed) ? ObjectStoreException.wrongCredentials(refusal.getMessage()) : refusal;
         }
     }
 

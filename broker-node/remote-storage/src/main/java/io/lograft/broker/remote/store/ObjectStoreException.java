@@ -21,15 +21,27 @@ public final class ObjectStoreException extends Exception {
     }
 
     private final Kind kind;
+    private final boolean hasWrongCredentials;
 
     public ObjectStoreException(Kind kind, String message) {
+        this(kind, message, false);
+    }
+
+    private ObjectStoreException(Kind kind, String message, boolean hasWrongCredentials) {
         super(message);
         this.kind = kind;
+        this.hasWrongCredentials = hasWrongCredentials;
     }
 
     public ObjectStoreException(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
+        this.hasWrongCredentials = false;
+    }
+
+    /** The store is unavailable because it does not accept the key, or there is none. */
+    public static ObjectStoreException wrongCredentials(String message) {
+        return new ObjectStoreException(Kind.UNAVAILABLE, message, true);
     }
 
     public static ObjectStoreException missing(String key) {
@@ -38,6 +50,10 @@ public final class ObjectStoreException extends Exception {
 
     public static ObjectStoreException damaged(String key, String why) {
         return new ObjectStoreException(Kind.DAMAGED, "the object " + key + " in remote storage is damaged: " + why);
+    }
+
+    public boolean hasWrongCredentials() {
+        return hasWrongCredentials;
     }
 
     public Kind kind() {

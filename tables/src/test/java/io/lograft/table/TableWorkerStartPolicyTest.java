@@ -1,0 +1,49 @@
+package io.lograft.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.cli.Deadline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import org.apache.iceberg.exceptions.NotAuthorizedException;
+import org.junit.jupiter.api.Test;
+
+final class TableWorkerStartPolicyTest {
+    private static final IOException DOWN = new IOException("cannot connect");
+
+    private long nowNs;
+    private final TableWorkerStartPolicy start =
+            new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs));
+
+    @Test
+    void theTimeoutCountsFromTheFirstFailure() {
+        nowNs = 100;
+        assertThat(start.roundFailed("t", DOWN)).isTrue();
+        assertThat(start.fatalFailure()).isEmpty();
+
+        nowNs = 110;
+        start.roundFailed("t", DOWN);
+
+        assertThat(start.fatalFailure().orElseThrow()).hasMessage("t: cannot connect");
+    }
+
+    @Test
+    void aWrongKeyEndsTheStartAtOnce() {
+        ObjectStoreException refusal = ObjectStoreException.wrongCredentials("the secret key is wrong");
+
+        start.roundFailed("t", new UncheckedIOException(new IOException(refusal.getMessage(), refusal)));
+
+        assertThat(start.fatalFailure().orElseThrow()).hasMessage("t: the secret key is wrong");
+    }
+
+    @Test
+    void nothingEndsAWorkerThatHasStarted() {
+        start.roundSucceeded();
+
+        assertThat(start.roundFailed("t", new NotAuthorizedException("expired")))
+                .isFalse();
+        assertThat(start.fatalFailure()).isEmpty();
+    }
+}
