@@ -127,6 +127,7 @@ final class CliArchitectureTest {
                     TEXT,
                     "io.lograft.client",
                     "io.lograft.client.group",
+                    "io.lograft.client.tls",
                     "io.lograft.model",
                     "io.lograft.record",
                     "org.apache.kafka..",

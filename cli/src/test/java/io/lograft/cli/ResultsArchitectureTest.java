@@ -33,7 +33,7 @@ final class ResultsArchitectureTest {
     static final ArchRule NO_RESULT_IS_AN_UNTYPED_MAP = members()
             .that()
             .areDeclaredInClassesThat()
-            .haveNameNotMatching(".*\\.kafka\\.(KafkaToolConnection|KafkaToolClients)")
+            .haveNameNotMatching(".*\\.kafka\\.(KafkaToolConnection|KafkaToolClients|TokenFileLoginHandler)")
             .should(ArchConditions.be(DescribedPredicate.<JavaMember>describe(
                     "free of Map<String, Object>",
                     member -> typesOf(member)

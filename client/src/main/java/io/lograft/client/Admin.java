@@ -119,6 +119,14 @@ public final class Admin implements QueueTopics {
         return new Diagnostics(calls);
     }
 
+    /**
+     * Creates a temporary topic for testing the routes through each broker. Needs permission to describe the cluster,
+     * and to write and read {@code topic:__lograft_probe*}.
+     */
+    public ClusterProbe openProbe() {
+        return ClusterProbe.open(session, calls);
+    }
+
     /** Returns the admin API for the remote storage of tiered topics. */
     public StorageAdmin storage() {
         return new StorageAdmin(calls);

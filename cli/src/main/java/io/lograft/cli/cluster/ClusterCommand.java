@@ -12,6 +12,8 @@ import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.diagnostics.TopCommand;
+import io.lograft.cli.probe.ProbeOptions;
+import io.lograft.cli.probe.ProbeReport;
 import io.lograft.cli.reassign.BalanceCommand;
 import io.lograft.cli.reassign.RebalanceCommand;
 import io.lograft.cli.remote.RestoreCommands;
@@ -20,6 +22,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code cluster …}: the CLI commands that describe, monitor, rebalance, back up and restore the cluster. */
 @Command(
@@ -84,16 +89,22 @@ public final class ClusterCommand extends ParentOnlyCommand {
                 @Json.Flat ClusterDescription.Gaps gaps,
                 List<WrongClock> wrongClocks,
                 Map<Problem, Instant> sinceMs,
-                List<String> notes) {}
+                List<String> notes,
+                @Json.IfPresent Optional<ProbeReport> probe) {}
 
         private record WrongClock(int brokerId, Duration aheadMs) {}
 
+        @Mixin
+        private ProbeOptions probeOptions;
+
         @Override
-        protected CliCommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
+            Optional<ProbeReport> probe = probeOptions.run(context, cluster);
+            List<String> probeTroubles = probe.map(ProbeReport::troubles).orElse(List.of());
             HealthReport report = HealthReport.collect(cluster.admin());
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
-            List<String> troubles = report.findingsWithoutAges(Instant.now());
+            List<String> troubles = concat(report.findingsWithoutAges(Instant.now()), probeTroubles);
             List<String> notes = new ArrayList<>();
             ClusterHealthDescriber.singleVoterNote(description).ifPresent(notes::add);
             BalanceFindings.fetchStatus(cluster.admin(), description, "")
@@ -110,8 +121,10 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     description.gaps(),
                     quorum.map(Health::clocks).orElse(List.of()),
                     new TreeMap<>(report.since()),
-                    notes);
+                    notes,
+                    probe);
             return CliCommandResult.of(json, out -> {
+                        probe.ifPresent(matrix -> matrix.print(out));
                         if (troubles.isEmpty()) {
                             out.println("healthy: "
                                     + Amount.of(description.brokers().size(), "broker") + ", "
@@ -121,9 +134,15 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     })
                     .then(() -> {
                         if (!troubles.isEmpty()) {
-                            throw new CliFailure("NOT_HEALTHY", String.join("; ", report.findings(Instant.now())));
+                            throw new CliFailure(
+                                    "NOT_HEALTHY",
+                                    String.join("; ", concat(report.findings(Instant.now()), probeTroubles)));
                         }
                     });
+        }
+
+        private static List<String> concat(List<String> first, List<String> second) {
+            return Stream.concat(first.stream(), second.stream()).toList();
         }
 
         private static List<WrongClock> clocks(QuorumDescription quorum) {

@@ -13,6 +13,8 @@ import org.apache.kafka.clients.NodeApiVersions;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.LogContext;
@@ -62,9 +64,13 @@ final class KafkaToolConnection implements AutoCloseable {
      * it.
      */
     MetadataResponse metadata(List<String> topics) throws IOException {
+        return (MetadataResponse) send(new MetadataRequest.Builder(topics, true));
+    }
+
+    /** Sends a request, and waits for its response. */
+    AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException {
         connect();
-        MetadataRequest.Builder request = new MetadataRequest.Builder(topics, true);
-        return (MetadataResponse) NetworkClientUtils.sendAndReceive(
+        return NetworkClientUtils.sendAndReceive(
                         client,
                         client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true),
                         Time.SYSTEM)

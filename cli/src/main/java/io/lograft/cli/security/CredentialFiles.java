@@ -88,6 +88,9 @@ public record CredentialFiles(Path directory, String baseName) {
                                     + quoted(line(SecretFile.USER)) + " password=" + quoted(line(SecretFile.PASSWORD))
                                     + ";");
         }
+        if (!Files.exists(certificate())) {
+            return trust;
+        }
         return trust + "ssl.keystore.type=PEM\n" + property("ssl.keystore.certificate.chain", Pem.text(certificate()))
                 + property("ssl.keystore.key", Pem.text(key()));
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The SDK's pool of broker connections, one for each address. It routes a call to a broker over the first of these that
@@ -136,6 +137,31 @@ public final class ClientConnectionPool {
         ClientToBrokerConnection connection = connection(address);
         connection.retryNow(ClientLoop.nowMs());
         return connection.channelTo(new CallTarget(clusterId, CallTarget.ANY_BROKER));
+    }
+
+    /** Returns the addresses that this client is told for a broker, the external one first. */
+    List<ServerAddress> toldAddresses(int brokerId) {
+        return Stream.concat(
+                        Stream.ofNullable(owner.external.get(brokerId)),
+                        Stream.ofNullable(owner.view.brokers().get(brokerId))
+                                .map(broker -> new ServerAddress(broker.host(), broker.port())))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Creates a call that takes no other route than through the broker {@code entryId} at this address. That broker
+     * relays the call if another one is to serve it.
+     */
+    <Q, R> ClientCall<Q, R> newCallThrough(
+            ServerAddress address, int entryId, int serverId, MethodDescriptor<Q, R> method, CallOptions options) {
+        ClientToBrokerConnection connection = owner.connection(address);
+        connection.retryNow(ClientLoop.nowMs());
+        boolean isRelayed = entryId != serverId;
+        Channel direct = connection.channelTo(
+                new CallTarget(owner.view.clusterId(), isRelayed ? CallTarget.ANY_BROKER : entryId));
+        return (owner == this ? direct : ClientInterceptors.intercept(direct, security))
+                .newCall(isRelayed ? relayed(serverId, method) : method, options);
     }
 
     /** Returns a channel to a broker, which chooses the route for each call. */

@@ -115,7 +115,8 @@ abstract class RpcMatrix {
             RebalanceCluster | alter cluster | validate_only: true
             SetMaintenance RetireBroker | alter cluster | broker_id: 99
             ReportDisks | brokers
-            ListClients | describe cluster
+            ListClients DescribeRestListener | describe cluster
+            HoldProbeTopic | describe cluster, write __lograft_probe*, read __lograft_probe*
             DiagnoseBroker | describe cluster, describe-configs cluster | | events.txt
             DescribeMirrors | describe cluster
             CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster

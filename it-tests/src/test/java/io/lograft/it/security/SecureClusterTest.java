@@ -66,6 +66,9 @@ class SecureClusterTest {
     class PlainHttp extends RestCases {}
 
     @Nested
+    class Probing extends ProbeCases {}
+
+    @Nested
     class NamedProducers extends ProducerNameCases {}
 
     @Nested

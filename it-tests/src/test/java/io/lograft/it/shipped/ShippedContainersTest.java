@@ -57,7 +57,10 @@ class ShippedContainersTest {
 
         clients.runCurl();
         clients.runClients(3);
+        awaitHealth();
+        host.run("bin/lograft cluster health --probe --probe-http 1@localhost:7405,2@localhost:7415,3@localhost:7425");
         for (int broker = 1; broker <= 3; broker++) {
+            host.run("docker exec " + container(broker) + " lograft cluster health --probe");
             assertTheCommandLineWorks("docker exec -i " + container(broker) + " lograft", "inside-" + broker);
         }
         host.run(PrintedBlock.containing("exec broker-1", INSTALL).code());

@@ -75,6 +75,7 @@ public enum Feature {
     TRIMMED_OBJECTS(8, "retention within remote objects"),
     RESTORE_VERIFICATION(8, "verifying old objects after `cluster restore`"),
     NESTED_PAGES(8, "manifests that stay small for any length of history"),
+    PROBE_TOPICS(8, "`cluster health --probe`"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

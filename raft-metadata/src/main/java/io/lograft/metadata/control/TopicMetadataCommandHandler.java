@@ -130,7 +130,7 @@ final class TopicMetadataCommandHandler {
             String id = command.id().map(wanted -> " and the id " + wanted).orElse("");
             return unknown(command.name(), id);
         }
-        if (topic.get().internal()) {
+        if (topic.get().internal() && !topic.get().isProbe()) {
             return MetadataCommandResult.refused(
                     ErrorCode.INVALID_REQUEST, InternalTopic.refusalToDelete(command.name()));
         }

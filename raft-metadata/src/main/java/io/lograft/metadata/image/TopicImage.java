@@ -5,6 +5,7 @@ import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.ProbeTopicNames;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -119,5 +120,10 @@ public record TopicImage(
     /** The internal topic that this is; empty for a user's topic, even if it has the name of one. */
     public Optional<InternalTopic> internalTopic() {
         return InternalTopic.of(name(), internal());
+    }
+
+    /** Returns true for the temporary topic of {@code cluster health --probe}, which clients write and brokers delete. */
+    public boolean isProbe() {
+        return internal && name.startsWith(ProbeTopicNames.PREFIX);
     }
 }

@@ -34,7 +34,7 @@ public record RackPlacementPolicy<B>(Function<B, String> rackOf) {
     }
 
     /** Adds candidates until there are {@code count} replicas: each time the first one that the rule allows. */
-    List<B> fill(List<B> present, List<B> candidates, int count) {
+    public List<B> fill(List<B> present, List<B> candidates, int count) {
         List<B> replicas = new ArrayList<>(present);
         List<B> left = new ArrayList<>(candidates);
         while (replicas.size() < count && !left.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.api.operations.ClusterProbeServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
@@ -17,6 +18,7 @@ import io.lograft.broker.app.listeners.VoterPortChecker;
 import io.lograft.broker.app.member.BrokerIsolationMonitor;
 import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.app.member.BrokerStartWaitReporter;
 import io.lograft.broker.app.member.KnownVotersFile;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
@@ -52,6 +54,7 @@ import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.EffectiveSettingResolver;
+import io.lograft.broker.service.ProbeTopicService;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
@@ -172,6 +175,8 @@ public final class BrokerNode implements AutoCloseable {
                     node.config.metadata().bootstrap(), node.config.metadata().foundsAlone()));
             node.kafka.openWhenUnfenced(node.systemThreads.workers("listeners", 1), fatal);
             node.member.start(announcer.roleKnown());
+            new BrokerStartWaitReporter(node.member.readiness(), node.knownVoters::all, node.metadataLoop, LOG::warn)
+                    .start();
             if (node.config.storage().maintenance().cleaner().isEnabled()) {
                 node.compactors.forEach(Compactor::start);
             }
@@ -308,6 +313,10 @@ public final class BrokerNode implements AutoCloseable {
                 readBudget,
                 security.unreadResponses(),
                 config.operations().decoders());
+        rest = new RestEndpoint(config, security, fatal);
+        ProbeTopicService probeTopics = new ProbeTopicService(
+                config.brokerId(), session::image, serviceParts.clientCommands(), config.topics(), metadataLoop);
+        probeTopics.start();
         endpoints = new GrpcAndHttpListeners(
                 config.network(),
                 security,
@@ -328,6 +337,7 @@ public final class BrokerNode implements AutoCloseable {
                                 restores.service(),
                                 restores.backupService(backups),
                                 insight.diagnostics(),
+                                new ClusterProbeServiceApi(probeTopics, metadataLoop, rest::describe),
                                 insight.historyService(),
                                 security.service(serviceParts.clientCommands()))),
                 member.peers(),
@@ -335,7 +345,6 @@ public final class BrokerNode implements AutoCloseable {
                 readiness,
                 fatal);
         kafka = new KafkaListenerLifecycle(config, session, endpoints);
-        rest = new RestEndpoint(config, security, fatal);
     }
 
     /** Returns why an unfenced broker is not ready yet, or an empty string. */

@@ -2,6 +2,7 @@ package io.lograft.broker.access;
 
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
+import io.lograft.model.ProbeTopicNames;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,6 +19,9 @@ final class BuiltInRoles {
                     onEverything(ADMIN, Operation.ALL),
                     onEverything(
                             OPERATOR, Operation.CREATE, Operation.DELETE, Operation.ALTER, Operation.ALTER_CONFIGS),
+                    Stream.of(Operation.READ, Operation.WRITE)
+                            .map(operation ->
+                                    AccessRule.allow(OPERATOR, operation, "topic:" + ProbeTopicNames.PREFIX + "*")),
                     onEverything(VIEWER, Operation.DESCRIBE, Operation.DESCRIBE_CONFIGS))
             .flatMap(rules -> rules)
             .toList();

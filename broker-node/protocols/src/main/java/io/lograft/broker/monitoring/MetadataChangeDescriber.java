@@ -135,8 +135,9 @@ final class MetadataChangeDescriber {
     }
 
     private void compareTopic(TopicId id) {
-        TopicImage former = before.topic(id).orElse(null);
-        TopicImage topic = now.topic(id).orElse(null);
+        // Regular probes would push all other events out of the log.
+        TopicImage former = before.topic(id).filter(found -> !found.isProbe()).orElse(null);
+        TopicImage topic = now.topic(id).filter(found -> !found.isProbe()).orElse(null);
         if (former != null && topic != null) {
             addChanges(
                     "topic " + topic.name(), Resource.topic(topic.name()), former.ownSettings(), topic.ownSettings());

@@ -13,6 +13,7 @@ import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.rest.RestApi;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.usage.ClientUsageKey;
+import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -29,7 +30,7 @@ public final class RestEndpoint implements AutoCloseable {
     private final BrokerConfig config;
     private final SecurityWiring security;
     private final Executor threads;
-    private HttpListener port;
+    private volatile HttpListener port;
 
     public RestEndpoint(BrokerConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
         this.config = config;
@@ -69,6 +70,19 @@ public final class RestEndpoint implements AutoCloseable {
             throw new PortTakenException("rest", listener, taken);
         }
         LOG.info("records over plain HTTP are served at {}", new HostPort(listener.host(), port.number()));
+    }
+
+    /** Returns where the listener is open. Any thread may call this. */
+    public DescribeRestListenerResponse describe() {
+        HttpListener open = port;
+        if (open == null) {
+            return DescribeRestListenerResponse.getDefaultInstance();
+        }
+        HostPort listener = config.rest().orElseThrow();
+        return DescribeRestListenerResponse.newBuilder()
+                .setHost(listener.isAllInterfaces() ? "" : listener.host())
+                .setPort(open.number())
+                .build();
     }
 
     @Override

@@ -17,11 +17,13 @@ import io.lograft.broker.access.ControllerMutationCosts;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.ProbeTopicNames;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
 import io.lograft.proto.v1.BackupServiceGrpc;
 import io.lograft.proto.v1.BalanceServiceGrpc;
+import io.lograft.proto.v1.ClusterProbeServiceGrpc;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ControllerServiceGrpc;
@@ -349,6 +351,12 @@ final class RpcAccessRules {
         users(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
                 .onCluster(DESCRIBE)
                 .onCluster(DESCRIBE_CONFIGS);
+        users(ClusterProbeServiceGrpc.getDescribeRestListenerMethod()).onCluster(DESCRIBE);
+        users(ClusterProbeServiceGrpc.getHoldProbeTopicMethod())
+                .onCluster(DESCRIBE)
+                .onTopic(WRITE, request -> ProbeTopicNames.PREFIX)
+                .onTopic(READ, request -> ProbeTopicNames.PREFIX)
+                .changesMetadata();
         users(OperationsServiceGrpc.getDescribeLoadMethod()).filtersResponse(ResponseAclFilters::load);
         // The service itself leaves out what the caller may not see.
         users(HistoryServiceGrpc.getDescribeHistoryMethod());

@@ -4,6 +4,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,6 +28,10 @@ final class MetadataBackupChangeFilter {
         List<Object> digest = new ArrayList<>();
         for (MetadataRecord record : isUnused ? List.<MetadataRecord>of() : image.toRecords()) {
             switch (record) {
+                // A probe's topic is gone in a moment, and must not displace one of the kept backups.
+                case MetadataRecord.TopicRecord topic when isProbe(image, topic.id()) -> {}
+                case MetadataRecord.PartitionRecord partition
+                when isProbe(image, partition.id().topic()) -> {}
                 case MetadataRecord.PartitionRecord partition -> digest.add(partition.replicas());
                 case MetadataRecord.BrokerRecord broker ->
                     digest.add(List.of(
@@ -42,5 +47,9 @@ final class MetadataBackupChangeFilter {
             }
         }
         return digest;
+    }
+
+    private static boolean isProbe(ClusterImage image, TopicId id) {
+        return image.topic(id).filter(TopicImage::isProbe).isPresent();
     }
 }

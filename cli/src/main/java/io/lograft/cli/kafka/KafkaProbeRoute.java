@@ -1,0 +1,205 @@
+package io.lograft.cli.kafka;
+
+import io.lograft.cli.FileErrorMessages;
+import io.lograft.cli.security.CredentialFiles;
+import io.lograft.client.ClusterProbe;
+import io.lograft.client.LograftException;
+import io.lograft.model.AddressText;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Writes and reads the records of {@code cluster health --probe} at one listener for Kafka's clients, with the network
+ * code of Kafka's own client. All failures are {@link LograftException}s. Not thread-safe.
+ */
+public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable {
+    private static final int CONNECT_TIMEOUT_MS = 5_000;
+
+    /** Shorter than the connection's timeout, so that the broker names the cause. */
+    private static final int BROKER_TIMEOUT_MS = 10_000;
+
+    /** The last version of Produce and Fetch in which topics have names. */
+    private static final short VERSION = 12;
+
+    private static final short ACKS_ALL = -1;
+    private static final int FETCH_BYTES = 1 << 10;
+
+    private final KafkaToolConnection connection;
+    private final String topic;
+
+    private KafkaProbeRoute(KafkaToolConnection connection, String topic) {
+        this.connection = connection;
+        this.topic = topic;
+    }
+
+    /** Connects and signs in, and checks that this is the listener that advertises the address for the broker. */
+    public static KafkaProbeRoute connect(ClusterProbe probe, int brokerId, String address, Optional<Path> security) {
+        String host = Utils.getHost(address);
+        int port = Utils.getPort(address);
+        checkOpen(host, port);
+        KafkaProbeRoute route;
+        try {
+            route = new KafkaProbeRoute(
+                    new KafkaToolConnection(host, port, new HashMap<>(settings(address, security))), probe.topic());
+        } catch (KafkaException unusable) {
+            throw new LograftException(ErrorCode.INVALID_CONFIG, withCause(unusable), unusable);
+        }
+        try {
+            route.checkListener(probe.clusterId(), brokerId, address);
+            return route;
+        } catch (LograftException failed) {
+            route.close();
+            throw failed;
+        }
+    }
+
+    /** Kafka's client does not tell why it cannot connect. */
+    private static void checkOpen(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
+        } catch (UnknownHostException unknown) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, "the name " + host + " does not resolve", unknown);
+        } catch (IOException failed) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, String.valueOf(failed.getMessage()), failed);
+        }
+    }
+
+    /** Kafka's clients take the directory's file as it is, so the probe does too. */
+    private static Map<String, String> settings(String address, Optional<Path> security) {
+        Map<String, String> settings = new HashMap<>(Map.of("client.id", "lograft-probe"));
+        try {
+            if (security.isPresent()) {
+                Path file = security.get().resolve(CredentialFiles.KAFKA_SETTINGS);
+                settings.putAll(KafkaToolPropertiesParser.ofText(
+                        Files.exists(file)
+                                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                                : CredentialFiles.in(security.get()).kafkaSettings(),
+                        file.toString()));
+                settings.putAll(TokenFileLoginHandler.settingsOf(security.get()));
+            }
+        } catch (IOException unreadable) {
+            throw new LograftException(ErrorCode.INVALID_CONFIG, FileErrorMessages.text(unreadable), unreadable);
+        }
+        settings.put("bootstrap.servers", address);
+        return settings;
+    }
+
+    private void checkListener(String clusterId, int brokerId, String address) {
+        MetadataResponse told = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), false));
+        if (!clusterId.equals(told.clusterId())) {
+            throw new LograftException(ErrorCode.CLUSTER_ID_MISMATCH, "the address leads to another cluster");
+        }
+        Node own = told.brokersById().get(brokerId);
+        if (own == null || !AddressText.of(own.host(), own.port()).equals(address)) {
+            throw new LograftException(
+                    ErrorCode.UNKNOWN_BROKER,
+                    "the address leads to a listener that tells its clients "
+                            + (own == null ? "no address" : AddressText.of(own.host(), own.port())) + " for broker "
+                            + brokerId);
+        }
+    }
+
+    @Override
+    public long write(int partition, byte[] value) {
+        ProduceRequestData request = new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(BROKER_TIMEOUT_MS);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName(topic)
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                                .setIndex(partition)
+                                .setRecords(MemoryRecords.withRecords(
+                                        Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value))))));
+        ProduceResponse response = (ProduceResponse) send(new ProduceRequest.Builder(VERSION, VERSION, request));
+        ProduceResponseData.PartitionProduceResponse result = response.data()
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst();
+        check(result.errorCode(), result.errorMessage());
+        return result.baseOffset();
+    }
+
+    @Override
+    public byte[] read(int partition, long offset) {
+        FetchResponse response = (FetchResponse) send(FetchRequest.Builder.forConsumer(
+                VERSION,
+                BROKER_TIMEOUT_MS,
+                1,
+                Map.of(
+                        new TopicPartition(topic, partition),
+                        new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, -1, FETCH_BYTES, Optional.empty()))));
+        check(response.data().errorCode(), null);
+        FetchResponseData.PartitionData fetched =
+                response.data().responses().getFirst().partitions().getFirst();
+        check(fetched.errorCode(), null);
+        for (Record record : FetchResponse.recordsOrFail(fetched).records()) {
+            if (record.offset() == offset) {
+                return Utils.toNullableArray(record.value());
+            }
+        }
+        throw ClusterProbe.missingRecord(offset);
+    }
+
+    private AbstractResponse send(AbstractRequest.Builder<?> request) {
+        try {
+            return connection.send(request);
+        } catch (AuthenticationException refused) {
+            throw new LograftException(ErrorCode.UNAUTHENTICATED, withCause(refused), refused);
+        } catch (IOException | KafkaException failed) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, withCause(failed), failed);
+        }
+    }
+
+    private static void check(short code, String message) {
+        Errors error = Errors.forCode(code);
+        if (error != Errors.NONE) {
+            throw new LograftException(
+                    error.exception() instanceof RetriableException ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
+                    "Kafka's error " + error.name() + ": " + (message == null ? error.message() : message));
+        }
+    }
+
+    private static String withCause(Exception failure) {
+        return failure.getMessage()
+                + (failure.getCause() == null ? "" : ": " + failure.getCause().getMessage());
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.lograft.cli.probe;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.lograft.client.ClusterProbe;
+import io.lograft.client.LograftException;
+import io.lograft.client.tls.ClientTls;
+import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.SecretFile;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+
+/** Writes and reads the probe's records at a broker's {@code rest://} listener. Thread-safe. */
+record HttpProbeRoute(String address, String topic, Login login) implements ClusterProbe.Route {
+    private static final int CONNECT_TIMEOUT_MS = 5_000;
+    private static final int BODY_BYTES_MAX = 2_000;
+    private static final int TOO_MANY_REQUESTS = 429;
+
+    /** The TLS sockets and the Authorization header that a security directory gives, with the SDK's precedence. */
+    record Login(Optional<SSLSocketFactory> tls, Optional<String> authorization) {
+        static Login of(Optional<Path> security) throws IOException {
+            return security.isEmpty()
+                    ? new Login(Optional.empty(), Optional.empty())
+                    : new Login(Optional.of(sockets(security.get())), authorization(security.get()));
+        }
+
+        private static SSLSocketFactory sockets(Path directory) throws IOException {
+            ClientTls files = ClientTls.of(new TlsFiles(directory, content -> {}));
+            try {
+                SSLContext context = SSLContext.getInstance("TLS");
+                context.init(
+                        new KeyManager[] {new LiveKeys(files.content())}, new TrustManager[] {files.trust()}, null);
+                return context.getSocketFactory();
+            } catch (GeneralSecurityException unsupported) {
+                throw new IllegalStateException("this JVM cannot speak TLS", unsupported);
+            }
+        }
+
+        private static Optional<String> authorization(Path directory) throws IOException {
+            if (Files.exists(directory.resolve(SecretFile.TOKEN))) {
+                return Optional.of("Bearer " + SecretFile.read(directory.resolve(SecretFile.TOKEN)));
+            }
+            if (!Files.exists(directory.resolve(SecretFile.PASSWORD))) {
+                return Optional.empty();
+            }
+            String pair = SecretFile.read(directory.resolve(SecretFile.USER)) + ":"
+                    + SecretFile.read(directory.resolve(SecretFile.PASSWORD));
+            return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+        }
+
+        @Override
+        public String toString() {
+            return tls.isPresent() ? "https" : "http";
+        }
+    }
+
+    @Override
+    public long write(int partition, byte[] value) {
+        return request(
+                "/records?partition=" + partition,
+                Optional.of(value),
+                body -> member(member(body, "offsets").getAsJsonArray().get(0), "offset")
+                        .getAsLong());
+    }
+
+    @Override
+    public byte[] read(int partition, long offset) {
+        return request(
+                "/partitions/" + partition + "/records?max_records=1&offset=" + offset, Optional.empty(), body -> {
+                    JsonArray records = body.getAsJsonArray();
+                    if (records.isEmpty() || member(records.get(0), "offset").getAsLong() != offset) {
+                        throw ClusterProbe.missingRecord(offset);
+                    }
+                    return Base64.getDecoder()
+                            .decode(member(records.get(0), "value").getAsString());
+                });
+    }
+
+    private static JsonElement member(JsonElement object, String name) {
+        return Optional.ofNullable(object.getAsJsonObject().get(name))
+                .orElseThrow(() -> new JsonParseException("it lacks " + name));
+    }
+
+    private <T> T request(String path, Optional<byte[]> content, Function<JsonElement, T> decode) {
+        try {
+            HttpURLConnection call = open(path);
+            if (content.isPresent()) {
+                call.setRequestProperty("Content-Type", "application/octet-stream");
+                call.setDoOutput(true);
+                try (OutputStream out = call.getOutputStream()) {
+                    out.write(content.get());
+                }
+            }
+            return decode.apply(JsonParser.parseString(bodyOf(call)));
+        } catch (UnknownHostException unknown) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, "the host's name does not resolve", unknown);
+        } catch (IOException failed) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, String.valueOf(failed.getMessage()), failed);
+        } catch (JsonParseException | IllegalStateException | IllegalArgumentException other) {
+            throw new LograftException(
+                    ErrorCode.INVALID_REQUEST, "the answer is not that of a broker's rest:// listener", other);
+        }
+    }
+
+    private HttpURLConnection open(String path) throws IOException {
+        String url = (login.tls().isPresent() ? "https://" : "http://") + address + "/topics/" + topic + path;
+        HttpURLConnection call = (HttpURLConnection) URI.create(url).toURL().openConnection();
+        if (call instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(login.tls().orElseThrow());
+        }
+        call.setConnectTimeout(CONNECT_TIMEOUT_MS);
+        call.setReadTimeout((int) ClusterProbe.TIMEOUT.toMillis());
+        call.setInstanceFollowRedirects(false);
+        call.setRequestProperty("User-Agent", "lograft-probe");
+        call.setRequestProperty("Accept", "application/vnd.kafka.binary.v2+json");
+        login.authorization().ifPresent(value -> call.setRequestProperty("Authorization", value));
+        return call;
+    }
+
+    /** Returns the body of a success, and throws that of a failure, which has the broker's error. */
+    private static String bodyOf(HttpURLConnection call) throws IOException {
+        int status = call.getResponseCode();
+        try (InputStream in = status == HttpURLConnection.HTTP_OK ? call.getInputStream() : call.getErrorStream()) {
+            String body = in == null ? "" : new String(in.readNBytes(BODY_BYTES_MAX), StandardCharsets.UTF_8);
+            if (status == HttpURLConnection.HTTP_OK) {
+                return body;
+            }
+            boolean isRetriable = status == HttpURLConnection.HTTP_UNAVAILABLE || status == TOO_MANY_REQUESTS;
+            throw new LograftException(
+                    isRetriable ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
+                    "status " + status + " " + body.strip());
+        }
+    }
+}

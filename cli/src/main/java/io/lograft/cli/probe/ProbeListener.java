@@ -1,0 +1,16 @@
+package io.lograft.cli.probe;
+
+import java.util.Locale;
+
+/** The kinds of routes by which a client reaches records. */
+enum ProbeListener {
+    GRPC,
+    SIMPLE,
+    KAFKA,
+    HTTP;
+
+    /** Returns the name in options and results. */
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,146 @@
+package io.lograft.cli.probe;
+
+import io.lograft.cli.Deadline;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterProbe;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.ProbeTopicNames;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Runs a probe in two rounds. The first tries all cells of the matrix at once, so that their timeouts overlap. The second
+ * measures the cells that work, when their connections are open and their classes are loaded.
+ */
+final class ProbeRunner {
+    static final int THREADS_MAX = 128;
+
+    /** A client that retries for this long is served, for example while the new replicas are being opened. */
+    private static final Duration RETRY_TIME = Duration.ofSeconds(5);
+
+    /** Cells that are measured at the same time delay each other, so a small matrix is measured cell by cell. */
+    private static final int MEASURED_CELLS_PER_THREAD = 200;
+
+    private record Trial(ProbeRouteFinder.Found row, int partition, int leaderId) {}
+
+    private ProbeRunner() {}
+
+    /** Throws {@link LograftException} if this user or this version cannot probe, which says nothing about health. */
+    static ProbeReport run(Admin admin, ProbeRouteFinder.Settings settings) throws InterruptedException, IOException {
+        ProbeReport report = new ProbeReport(List.of(), List.of(), Optional.empty(), List.of());
+        try (ClusterProbe probe = admin.openProbe();
+                ProbeRouteFinder routes = new ProbeRouteFinder(probe, settings)) {
+            List<ProbeReport.Row> rows = measure(routes.find(), probe.leaders());
+            report = new ProbeReport(probe.leaders(), rows, Optional.empty(), routes.notes());
+        } catch (LograftException failed) {
+            if (failed.code().isDenial()) {
+                throw new LograftException(
+                        failed.failure()
+                                .withAdvice("the probe needs the role operator, or describe on the cluster with write"
+                                        + " and read on topic:" + ProbeTopicNames.PREFIX + "*"),
+                        failed);
+            }
+            if (failed.code() == ErrorCode.UNSUPPORTED_VERSION) {
+                throw failed;
+            }
+            String stage = report.leaders().isEmpty() ? "it cannot start: " : "the call that held its topic failed: ";
+            return new ProbeReport(
+                    report.leaders(), report.rows(), Optional.of(stage + failed.getMessage()), report.notes());
+        }
+        return report;
+    }
+
+    static List<ProbeReport.Row> measure(List<ProbeRouteFinder.Found> rows, List<Integer> leaders)
+            throws InterruptedException {
+        List<Trial> trials = rows.stream()
+                .filter(row -> row.route().isPresent())
+                .flatMap(row -> IntStream.range(0, leaders.size())
+                        .mapToObj(partition -> new Trial(row, partition, leaders.get(partition))))
+                // Kafka's protocol has no forwarding.
+                .filter(trial -> trial.row().listener() != ProbeListener.KAFKA
+                        || trial.leaderId() == trial.row().brokerId())
+                .toList();
+        List<ProbeReport.Cell> first = inParallel(
+                trials.stream()
+                        .<Supplier<ProbeReport.Cell>>map(trial -> () -> writeAndRead(trial))
+                        .toList(),
+                THREADS_MAX);
+        List<ProbeReport.Cell> cells = inParallel(
+                IntStream.range(0, trials.size())
+                        .<Supplier<ProbeReport.Cell>>mapToObj(at ->
+                                () -> first.get(at).error().isPresent() ? first.get(at) : writeAndRead(trials.get(at)))
+                        .toList(),
+                Math.min(THREADS_MAX, 1 + trials.size() / MEASURED_CELLS_PER_THREAD));
+        return rows.stream()
+                .map(row -> new ProbeReport.Row(
+                        row.listener().word(),
+                        row.brokerId(),
+                        row.address(),
+                        row.error(),
+                        IntStream.range(0, trials.size())
+                                .filter(at -> trials.get(at).row().equals(row))
+                                .mapToObj(cells::get)
+                                .toList()))
+                .toList();
+    }
+
+    private static ProbeReport.Cell writeAndRead(Trial trial) {
+        ClusterProbe.Route route = trial.row().route().orElseThrow();
+        byte[] value = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
+        String step = "write";
+        try {
+            long startNs = System.nanoTime();
+            long offset = retrying(() -> route.write(trial.partition(), value));
+            long writtenNs = System.nanoTime();
+            step = "read";
+            byte[] read = retrying(() -> route.read(trial.partition(), offset));
+            return Arrays.equals(read, value)
+                    ? ProbeReport.Cell.served(trial.leaderId(), writtenNs - startNs, System.nanoTime() - writtenNs)
+                    : ProbeReport.Cell.failed(
+                            trial.leaderId(), "offset " + offset + " has another record than the one that was written");
+        } catch (LograftException failed) {
+            return ProbeReport.Cell.failed(trial.leaderId(), "the " + step + " failed: " + failed.getMessage());
+        }
+    }
+
+    /** Repeats a request for a short time, as any client would. */
+    static <T> T retrying(Deadline.Request<T> request) {
+        try {
+            return new Deadline(RETRY_TIME)
+                    .retrying(request, failed -> failed.code().isRetriable());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new LograftException(ErrorCode.UNAVAILABLE, "the probe was interrupted", interrupted);
+        }
+    }
+
+    /** Returns the results in the order of the tasks. */
+    static <T> List<T> inParallel(List<Supplier<T>> tasks, int threadCount) throws InterruptedException {
+        try (ExecutorService threads = Executors.newFixedThreadPool(
+                threadCount, Thread.ofPlatform().daemon().name("probe-", 0).factory())) {
+            List<T> results = new ArrayList<>();
+            for (Future<T> done : threads.invokeAll(
+                    tasks.stream().<Callable<T>>map(task -> task::get).toList())) {
+                if (done.state() == Future.State.FAILED) {
+                    throw new IllegalStateException(
+                            "the probe has failed: " + done.exceptionNow(), done.exceptionNow());
+                }
+                results.add(done.resultNow());
+            }
+            return results;
+        }
+    }
+}
