@@ -1,5 +1,6 @@
 package io.lograft.cli.cluster;
 
+import java.util.stream.Stream;
 import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.ClusterFindingsCollector;
@@ -13,6 +14,8 @@ import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.diagnostics.TopCommand;
+import io.lograft.cli.probe.ProbeOptions;
+import io.lograft.cli.probe.ProbeReport;
 import io.lograft.cli.reassign.BalanceCommand;
 import io.lograft.cli.reassign.RebalanceCommand;
 import io.lograft.cli.remote.RestoreCommands;
@@ -21,12 +24,14 @@ import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code cluster …}: the CLI commands that describe, monitor, rebalance, back up and restore the cluster. */
 @Command(
@@ -84,17 +89,23 @@ public final class ClusterCommand extends ParentOnlyCommand {
                 List<WrongClock> wrongClocks,
                 Map<Problem, Instant> sinceMs,
                 List<String> notes,
-                List<ClusterFinding.Described> findings) {}
+                List<ClusterFinding.Described> findings,
+                @Json.IfPresent Optional<ProbeReport> probe) {}
 
         private record WrongClock(int brokerId, Duration aheadMs) {}
 
+        @Mixin
+        private ProbeOptions probeOptions;
+
         @Override
-        protected CliCommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
+            Optional<ProbeReport> probe = probeOptions.run(context, cluster);
+            List<String> probeTroubles = probe.map(ProbeReport::troubles).orElse(List.of());
             ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofClusterWithNotes();
             ClusterDescription description = findings.health().cluster();
             Optional<QuorumDescription> quorum = findings.health().quorum();
             List<String> troubles =
-                    findings.problems().stream().map(ClusterFinding::sentence).toList();
+                    concat(findings.problems().stream().map(ClusterFinding::sentence).toList(), probeTroubles);
             List<String> notes = findings.notes().stream()
                     .filter(note -> note.kind() != Problem.SECURITY
                             || context.security().isPresent())
@@ -109,8 +120,9 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     quorum.map(Health::clocks).orElse(List.of()),
                     findings.since(),
                     notes,
-                    findings.problems().stream().map(ClusterFinding::json).toList());
+                    findings.problems().stream().map(ClusterFinding::json).toList(), probe);
             return CliCommandResult.of(json, out -> {
+                        probe.ifPresent(matrix -> matrix.print(out));
                         if (troubles.isEmpty()) {
                             out.println("healthy: "
                                     + Amount.of(description.brokers().size(), "broker") + ", "
@@ -120,9 +132,13 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     })
                     .then(() -> {
                         if (!troubles.isEmpty()) {
-                            throw new CliFailure("NOT_HEALTHY", String.join("; ", findings.sentences()));
+                            throw new CliFailure("NOT_HEALTHY", String.join("; ", concat(findings.sentences(), probeTroubles)));
                         }
                     });
+        }
+
+        private static List<String> concat(List<String> first, List<String> second) {
+            return Stream.concat(first.stream(), second.stream()).toList();
         }
 
         private static List<WrongClock> clocks(QuorumDescription quorum) {

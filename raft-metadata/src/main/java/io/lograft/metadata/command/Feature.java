@@ -85,6 +85,7 @@ public enum Feature {
     MIRROR_HOLDS(8, "mirrors that keep the records which their groups need"),
     /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
     TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
+    PROBE_TOPICS(8, "`cluster health --probe`"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 
