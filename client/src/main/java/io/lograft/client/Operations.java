@@ -119,7 +119,11 @@ public final class Operations {
      * @param usedCopies copies that have the range, but are compacted so differently that deleted keys may return. If there
      *     are any, the range is filled from them, and no record is given up. That needs {@link GiveUpMode#FORCED}
      */
-    public record GiveUpResult(List<String> doubtfulSources, List<Long> abortedTransactionOffsets, String lostState, List<String> usedCopies) {}
+    public record GiveUpResult(
+            List<String> doubtfulSources,
+            List<Long> abortedTransactionOffsets,
+            String lostState,
+            List<String> usedCopies) {}
 
     /**
      * The load of all partitions that have a leader.
@@ -274,7 +278,8 @@ public final class Operations {
                 reply -> new GiveUpResult(
                         List.copyOf(reply.getDoubtfulSourcesList()),
                         List.copyOf(reply.getAbortedTransactionOffsetsList()),
-                        reply.getLostState(), List.copyOf(reply.getUsedCopiesList()))));
+                        reply.getLostState(),
+                        List.copyOf(reply.getUsedCopiesList()))));
     }
 
     private DescribeLoadResponse withoutPartitions() {

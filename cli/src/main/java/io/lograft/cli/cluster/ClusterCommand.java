@@ -1,6 +1,5 @@
 package io.lograft.cli.cluster;
 
-import java.util.stream.Stream;
 import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.ClusterFindingsCollector;
@@ -30,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -104,8 +104,8 @@ public final class ClusterCommand extends ParentOnlyCommand {
             ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofClusterWithNotes();
             ClusterDescription description = findings.health().cluster();
             Optional<QuorumDescription> quorum = findings.health().quorum();
-            List<String> troubles =
-                    concat(findings.problems().stream().map(ClusterFinding::sentence).toList(), probeTroubles);
+            List<String> troubles = concat(
+                    findings.problems().stream().map(ClusterFinding::sentence).toList(), probeTroubles);
             List<String> notes = findings.notes().stream()
                     .filter(note -> note.kind() != Problem.SECURITY
                             || context.security().isPresent())
@@ -120,7 +120,8 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     quorum.map(Health::clocks).orElse(List.of()),
                     findings.since(),
                     notes,
-                    findings.problems().stream().map(ClusterFinding::json).toList(), probe);
+                    findings.problems().stream().map(ClusterFinding::json).toList(),
+                    probe);
             return CliCommandResult.of(json, out -> {
                         probe.ifPresent(matrix -> matrix.print(out));
                         if (troubles.isEmpty()) {
@@ -132,7 +133,8 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     })
                     .then(() -> {
                         if (!troubles.isEmpty()) {
-                            throw new CliFailure("NOT_HEALTHY", String.join("; ", concat(findings.sentences(), probeTroubles)));
+                            throw new CliFailure(
+                                    "NOT_HEALTHY", String.join("; ", concat(findings.sentences(), probeTroubles)));
                         }
                     });
         }

@@ -43,9 +43,8 @@ final class GiveUpRangeCommand extends ConnectedCommand {
 
     @Option(
             names = "--force",
-            description =
-                    "Also if remote storage or a kept copy may have the records, a transaction must be aborted,"
- + " or deleted keys may return.")
+            description = "Also if remote storage or a kept copy may have the records, a transaction must be aborted,"
+                    + " or deleted keys may return.")
     private boolean isForced;
 
     @Option(names = "--execute", description = "Do not ask for confirmation.")
@@ -100,9 +99,7 @@ final class GiveUpRangeCommand extends ConnectedCommand {
         }
         GiveUpResult result = giveUp(cluster, isForced ? GiveUpMode.FORCED : GiveUpMode.SAFE);
         String done = (result.usedCopies().isEmpty() ? "gave up " : "filled ") + describe(result);
-        return CliCommandResult.of(
-                json(result, true),
-                out -> done.lines().forEach(out::println));
+        return CliCommandResult.of(json(result, true), out -> done.lines().forEach(out::println));
     }
 
     private GiveUpResult giveUp(Lograft cluster, GiveUpMode mode) {

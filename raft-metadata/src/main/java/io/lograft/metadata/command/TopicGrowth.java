@@ -61,7 +61,8 @@ public record TopicGrowth(
                 partitionsAddedMs,
                 IntStream.range(0, partitionCount).mapToObj(ofPartition).toList(),
                 renamedEpochs,
-                resumedMs, incarnation);
+                resumedMs,
+                incarnation);
     }
 
     /** 0 if the partition has always had its topic's present name. */
@@ -81,6 +82,7 @@ public record TopicGrowth(
 
     /** Needs {@link Feature#TOPIC_INCARNATIONS}. */
     public TopicGrowth inNextIncarnation() {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation + 1);
+        return new TopicGrowth(
+                wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation + 1);
     }
 }

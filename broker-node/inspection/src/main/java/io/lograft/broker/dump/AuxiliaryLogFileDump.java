@@ -127,7 +127,8 @@ final class AuxiliaryLogFileDump {
                     LogDumpFileNames.HIGH_WATERMARKS,
                     LogDumpFileNames.LOG_STARTS,
                     LogDumpFileNames.CLEANER_OFFSETS -> offsets(out, path, content);
-            case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION, LogDumpFileNames.COMPACTION_COPY -> fields(out, path, name, content);
+            case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION, LogDumpFileNames.COMPACTION_COPY ->
+                fields(out, path, name, content);
             case LogDumpFileNames.DAMAGED_RANGES -> damagedRanges(out, path, content);
             case LogDumpFileNames.META -> properties(out, path, content);
             default -> mark(out, path, content);

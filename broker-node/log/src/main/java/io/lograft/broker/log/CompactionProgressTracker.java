@@ -1,9 +1,9 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.compact.TombstoneHold;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionSegmentInfo;
+import io.lograft.broker.log.compact.TombstoneHold;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.SourceLogState;
@@ -38,8 +38,9 @@ final class CompactionProgressTracker {
     /** If both files of the checkpoint are lost, any tombstone below the log end is taken to be gone. */
     CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
-        this.checkpoint =
-                files.compactionCheckpoint().read().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+        this.checkpoint = files.compactionCheckpoint()
+                .read()
+                .orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
         this.lacksCopy = files.compactionCheckpoint().differ();
         // Logs compacted by the first version have no stored horizon. The next run computes it.
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
@@ -57,7 +58,9 @@ final class CompactionProgressTracker {
                         Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
                         cleanup.compaction(),
                         nowMs)
-                .orOnceTombstonesMayGo(hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE, cleanup.compaction().restoreHold().passedHorizonMs(nowMs))
+                .orOnceTombstonesMayGo(
+                        hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE,
+                        cleanup.compaction().restoreHold().passedHorizonMs(nowMs))
                 .orToReach(requestedCleanedTo));
     }
 

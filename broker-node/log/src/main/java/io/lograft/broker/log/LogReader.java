@@ -168,7 +168,8 @@ final class LogReader {
         LogReadResult read = read(view, offset, limit, decidedEnd, memory);
         if (decidedEnd < end && read instanceof LogReadResult.Batches batches && batches.sizeBytes() == 0) {
             // Compaction may have merged the first doubtful offset into the reader's batch.
-            BatchHeader first = view.segment(view.segmentOf(offset)).seek(offset).header();
+            BatchHeader first =
+                    view.segment(view.segmentOf(offset)).seek(offset).header();
             return read(view, offset, limit, decidedEnd(view, first.lastOffset(), end), memory);
         }
         return read;

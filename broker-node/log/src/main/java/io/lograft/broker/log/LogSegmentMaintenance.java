@@ -224,7 +224,15 @@ final class LogSegmentMaintenance {
                 compactions.checkpoint().tombstonesGoneBelow(),
                 markersNeededFrom.getAsLong());
         return new Compaction(
-                new Compaction.Input(files, contents.config(), sources, contents.epochs(), plan, transactions, compactions.hold().appliedBelow(), nowMs),
+                new Compaction.Input(
+                        files,
+                        contents.config(),
+                        sources,
+                        contents.epochs(),
+                        plan,
+                        transactions,
+                        compactions.hold().appliedBelow(),
+                        nowMs),
                 context);
     }
 

@@ -81,7 +81,8 @@ final class ProducerStateRebuilder {
     }
 
     private static boolean mayLackMarkersFrom(PartitionFiles files, long offset) throws IOException {
-        return files.compactionCheckpoint().read()
+        return files.compactionCheckpoint()
+                .read()
                 .map(checkpoint -> offset < checkpoint.tombstonesGoneBelow())
                 .orElse(true);
     }

@@ -89,8 +89,7 @@ public final class SegmentRebuild {
         DamagedRange range = old.damageAt(offset)
                 .orElseThrow(() -> new IOException("the damage at offset " + offset + " has changed during its repair"))
                 .range();
-        RepairBatchPolicy.Choice choice = new RepairBatchPolicy(view.epochs(), checked)
-                .choose(range, offset, copy);
+        RepairBatchPolicy.Choice choice = new RepairBatchPolicy(view.epochs(), checked).choose(range, offset, copy);
         if (choice instanceof RepairBatchPolicy.Usable usable) {
             for (ByteBuffer batch : usable.batches()) {
                 BatchHeader header = BatchHeader.read(batch, 0);

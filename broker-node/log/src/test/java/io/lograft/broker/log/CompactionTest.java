@@ -1,25 +1,22 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.config.CompactionConfig;
-import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.compact.CompactionCheckpoint;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.OptionalLong;
-import java.util.Map;
-import io.lograft.model.BrokerId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.log.Compactions.Seen;
+import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.OffsetMap;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
+import io.lograft.model.BrokerId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
@@ -31,9 +28,12 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one compaction does to one log. */
 final class CompactionTest {

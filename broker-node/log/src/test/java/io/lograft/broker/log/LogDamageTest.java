@@ -1,15 +1,15 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.cache.SegmentReadCache;
-import io.lograft.broker.log.io.CheckpointFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.GiveUpPlanner;
 import io.lograft.broker.log.damage.RepairBatches;
+import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.ForwardingStore;

@@ -60,7 +60,7 @@ class HealthObserversTest {
 
     private static BrokerHealthObserver.Source mirror(String state) {
         MirrorPartitionReport copy =
-                new MirrorPartitionReport(new TopicPartition("orders", 0), state, 1, 9, 900_000, "");
+                new MirrorPartitionReport(new TopicPartition("orders", 0), state, 1, 9, 900_000, "", 0);
         return new MirrorHealthObserver(
                 () -> Map.of("east", List.of(copy)), () -> Map.of("east", Map.of("offsets", 1_000L)));
     }

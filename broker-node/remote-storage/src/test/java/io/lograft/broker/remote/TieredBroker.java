@@ -500,7 +500,8 @@ public final class TieredBroker implements Clock {
                             -1),
                     DesiredReplicaState.Joining.NONE,
                     false,
-                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()).under(policy), pointer(), hold),
+                    RemoteLogConfigAndRange.of(
+                            TopicTieredStorageConfig.of(topic.configs()).under(policy), pointer(), hold),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });

@@ -123,11 +123,14 @@ public final class RepairService implements HostedReplicas.Repairs {
 
     @Override
     public void requestCompaction(PartitionId id, long offset) {
-        withReplica(id, (directory, replica) -> sources.compactPeers(replica, offset)
-                .thenCompose(peers -> replica.storage().withLog((log, highWatermark) -> {
-                    log.peerCompaction().answered(peers, replica.loop().clock().wallMs());
-                    return peers;
-                })));
+        withReplica(
+                id,
+                (directory, replica) -> sources.compactPeers(replica, offset)
+                        .thenCompose(peers -> replica.storage().withLog((log, highWatermark) -> {
+                            log.peerCompaction()
+                                    .answered(peers, replica.loop().clock().wallMs());
+                            return peers;
+                        })));
     }
 
     /** Returns the damage that is not repaired yet. A failed directory is reported as a whole, so its replicas are left out. */

@@ -1,20 +1,14 @@
 package io.lograft.broker.host;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.stream.Collectors;
-import java.util.OptionalLong;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.BrokerImage;
 import io.lograft.broker.host.repair.RepairSource;
 import io.lograft.broker.host.repair.RepairSources;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
@@ -26,11 +20,17 @@ import io.lograft.proto.v1.VerifyReplicaResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Lists the other copies of a partition, and reads batches from them for a repair. Thread-safe. */
 final class RepairSourceClient {
@@ -110,7 +110,8 @@ final class RepairSourceClient {
                 .thenApply(
                         response -> OptionalLong.of(response.hasCleanedTo() ? response.getCleanedTo() : Long.MAX_VALUE))
                 .exceptionally(failure -> {
-                    LOG.debug("{}: broker {} does not tell its compaction: {}", replica.name(), peer, failure.toString());
+                    LOG.debug(
+                            "{}: broker {} does not tell its compaction: {}", replica.name(), peer, failure.toString());
                     return OptionalLong.empty();
                 });
     }

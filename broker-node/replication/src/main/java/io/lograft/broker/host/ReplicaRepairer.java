@@ -226,7 +226,9 @@ final class ReplicaRepairer {
             return;
         }
         withRebuild(offset, () -> {
-            RepairBatchPolicy.Choice choice = source instanceof RepairSource.Forced ? rebuild.fillForced(offset, copy) : rebuild.fill(offset, copy);
+            RepairBatchPolicy.Choice choice = source instanceof RepairSource.Forced
+                    ? rebuild.fillForced(offset, copy)
+                    : rebuild.fill(offset, copy);
             core.answered(source, choice, rebuild.endOffset());
             if (choice instanceof RepairBatchPolicy.Usable) {
                 usedSources.add(source);
@@ -354,8 +356,10 @@ final class ReplicaRepairer {
                     .ifPresentOrElse(
                             refusal -> endGiveUp(Optional.of(refusal)),
                             () -> beginGiveUp(
-                                    new GiveUpRequest.Result(doubtful, plan.get().undecided(), copies),
-                                    List.of(new RepairSource.GivenUp(range, plan.get().batches()))));
+                                    new GiveUpRequest.Result(
+                                            doubtful, plan.get().undecided(), copies),
+                                    List.of(new RepairSource.GivenUp(
+                                            range, plan.get().batches()))));
         } else {
             beginGiveUp(
                     new GiveUpRequest.Result(List.of(), List.of(), copies),
@@ -384,7 +388,9 @@ final class ReplicaRepairer {
                 .findFirst()
                 .map(left -> new Failure(
                         ErrorCode.STORAGE_ERROR,
-                        left + " are still damaged; repeat the command for them, or look for the cause in the log of broker " + replica.broker())));
+                        left
+                                + " are still damaged; repeat the command for them, or look for the cause in the log of broker "
+                                + replica.broker())));
         stepEnded.run();
     }
 

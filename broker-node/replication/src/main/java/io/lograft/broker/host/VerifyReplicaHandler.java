@@ -1,12 +1,12 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -61,9 +61,11 @@ final class VerifyReplicaHandler {
 
     /** Has the replica compacted up to this offset, and answers at once with how far it is now. */
     static CompletableFuture<VerifyReplicaResponse> compact(ReplicaRuntime replica, long offset) {
-        return withLog(replica, (log, highWatermark) -> VerifyReplicaResponse.newBuilder()
-                .setCleanedTo(log.peerCompaction().requested(offset))
-                .build());
+        return withLog(
+                replica,
+                (log, highWatermark) -> VerifyReplicaResponse.newBuilder()
+                        .setCleanedTo(log.peerCompaction().requested(offset))
+                        .build());
     }
 
     private static <T> CompletableFuture<T> withLog(ReplicaRuntime replica, ReplicaFileMaintenance.LogWork<T> work) {

@@ -334,11 +334,11 @@ final class BrokerConfigBuilder {
                 values.value(RetentionSettingTable.CLEANER_TOMBSTONES));
         Set<String> policies = values.value(RetentionSettingTable.CLEANUP_POLICY);
         return new CleanupConfig(
-                policies.contains(RetentionSettingTable.DELETE),
-                policies.contains(RetentionSettingTable.COMPACT),
-                retention,
-                compaction,
-                new DeletionHold(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY)));
+                        policies.contains(RetentionSettingTable.DELETE),
+                        policies.contains(RetentionSettingTable.COMPACT),
+                        retention,
+                        compaction)
+                .with(new DeletionHold(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY)));
     }
 
     private CleanerConfig cleaner() throws ConfigException {

@@ -8,7 +8,12 @@ package io.lograft.broker.log.config;
  * @param isPaused true while neither may happen ({@code deletions.paused}). The policy still decides what clients may do
  */
 public record CleanupConfig(
-        boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction, DeletionHold hold, boolean isPaused) {
+        boolean deletes,
+        boolean compacts,
+        RetentionConfig retention,
+        CompactionConfig compaction,
+        DeletionHold hold,
+        boolean isPaused) {
 
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =

@@ -1,6 +1,5 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.queue.QueueAdminResult;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
@@ -10,9 +9,10 @@ import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
+import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;

@@ -1,6 +1,5 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
@@ -10,6 +9,7 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;

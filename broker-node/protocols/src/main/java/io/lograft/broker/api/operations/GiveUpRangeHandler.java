@@ -147,8 +147,9 @@ public final class GiveUpRangeHandler {
                         state.image().index(),
                         System.currentTimeMillis(),
                         "partition",
-                        "an operator " + (response.getUsedCopiesCount() == 0 ? "gave up" : "forced the repair of") + " the damaged offsets " + request.getOffset() + " to "
-                                + (request.getEndOffset() - 1) + " of " + partitionOf(request),
+                        "an operator " + (response.getUsedCopiesCount() == 0 ? "gave up" : "forced the repair of")
+                                + " the damaged offsets " + request.getOffset() + " to " + (request.getEndOffset() - 1)
+                                + " of " + partitionOf(request),
                         Optional.empty()));
             }
             return response;

@@ -286,7 +286,9 @@ final class RestoreHoldTest {
         broker().pass(5_000);
         broker().dropDisk();
         RestoreRig.outcome(
-                broker(), new TopicRestore(RestoreRig.context(broker())).restore("orders", Optional.empty(), ""));
+                broker(),
+                new TopicRestore(RestoreRig.context(broker()))
+                        .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.REFUSE));
         broker().cleanUpBy(expiring(false, 1_000, -1));
         broker().pass(10_000);
         takePointAt(0);

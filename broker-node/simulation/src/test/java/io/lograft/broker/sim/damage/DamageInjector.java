@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.damage;
 
-import java.util.Arrays;
 import io.lograft.broker.sim.world.SimWorld;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
