@@ -6,8 +6,8 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.lograft.client.ClusterProbe;
 import io.lograft.client.LograftException;
-import io.lograft.client.tls.ClientTls;
 import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.SecretFile;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.model.ErrorCode;
@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,7 +30,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 
 /** Writes and reads the probe's records at a broker's {@code rest://} listener. Thread-safe. */
 record HttpProbeRoute(String address, String topic, Login login) implements ClusterProbe.Route {
@@ -44,15 +46,22 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
                     : new Login(Optional.of(sockets(security.get())), authorization(security.get()));
         }
 
+        /** The SDK's trust manager cannot check the host of a socket, so the JDK's does. */
         private static SSLSocketFactory sockets(Path directory) throws IOException {
-            ClientTls files = ClientTls.of(new TlsFiles(directory, content -> {}));
+            TlsFiles files = new TlsFiles(directory, content -> {});
             try {
+                KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+                authorities.load(null, null);
+                for (X509Certificate authority : Pem.certificates(directory.resolve(TlsFiles.AUTHORITIES))) {
+                    authorities.setCertificateEntry("authority-" + authorities.size(), authority);
+                }
+                TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+                trust.init(authorities);
                 SSLContext context = SSLContext.getInstance("TLS");
-                context.init(
-                        new KeyManager[] {new LiveKeys(files.content())}, new TrustManager[] {files.trust()}, null);
+                context.init(new KeyManager[] {new LiveKeys(files::content)}, trust.getTrustManagers(), null);
                 return context.getSocketFactory();
-            } catch (GeneralSecurityException unsupported) {
-                throw new IllegalStateException("this JVM cannot speak TLS", unsupported);
+            } catch (GeneralSecurityException unusable) {
+                throw new IOException("the certificates in " + directory + " are unusable", unusable);
             }
         }
 
