@@ -213,7 +213,7 @@ class GiveUpRangeTest {
             });
             long offset = damageOfLeader(cluster).orElseThrow().offset();
             String giveUp = "partition give-up-range orders:0 --offsets " + offset + "-" + offset;
-            operator.sees(giveUp + " --dry-run", "(?s)would fill .*broker . has these records, but deleted keys may");
+            operator.sees(giveUp + " --dry-run", "(?s)would fill .*broker . has these records, but deleted keys or");
             assertThat(operator.tries(giveUp + " --execute").err()).contains("UNSAFE_CHANGE", "add --force");
             assertThat(operator.runs(giveUp + " --execute --force")).startsWith("filled ");
         }

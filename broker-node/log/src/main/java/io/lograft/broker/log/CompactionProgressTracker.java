@@ -29,7 +29,7 @@ final class CompactionProgressTracker {
     /** Whether a repair has changed the log since the running compaction began. */
     private boolean isOutdated;
 
-    /** Whether one of the checkpoint's two files was damaged, missing or outdated when the log was opened. */
+    /** Whether one of the checkpoint's two files may be damaged, missing or outdated. */
     private boolean lacksCopy;
 
     /** The offset to which another replica needs this one to be compacted. */
@@ -103,6 +103,7 @@ final class CompactionProgressTracker {
     /** Prepares for a repair, after which the log has this checkpoint. A running compaction no longer counts. */
     void beginRepair(CompactionCheckpoint next) throws IOException {
         isOutdated = true;
+        hold.compacted(0);
         inheritedCleanedTo = 0;
         syncRenames();
         store(next);
@@ -113,8 +114,8 @@ final class CompactionProgressTracker {
         if (isOutdated) {
             return;
         }
-        storeProgress(
-                truncations == truncationsBefore ? result.cleanedTo() : checkpoint.cleanedTo(), result.nextHorizonMs());
+        // A run for tombstones may end below the progress that a copy has inherited.
+        storeProgress(Math.max(checkpoint.cleanedTo(), truncations == truncationsBefore ? result.cleanedTo() : 0), result.nextHorizonMs());
         hold.compacted(result.heldBelow());
     }
 
@@ -213,11 +214,14 @@ final class CompactionProgressTracker {
         syncRenames();
         inheritedCleanedTo = Math.min(inheritedCleanedTo, endOffset);
         requestedCleanedTo = 0;
+        hold.compacted(0);
         store(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
     }
 
     private void store(CompactionCheckpoint next) throws IOException {
         if (lacksCopy || !next.equals(checkpoint)) {
+            // A write that fails may have replaced one of the files.
+            lacksCopy = true;
             files.compactionCheckpoint().write(next);
             checkpoint = next;
             lacksCopy = false;

@@ -311,10 +311,9 @@ public final class LogDamage {
 
     /** The cleaner drops a segment's aborted transactions with their records, which other replicas may still have. */
     private boolean mayLackAborts(DamagedRange range) {
-        long segmentStart = LeaderEpochReplay.segmentOf(contents.segments(), range.startOffset())
-                .baseOffset();
-        return !compactions.checkpoint().equals(CompactionCheckpoint.NOTHING)
-                || segmentStart
+        Segment segment = LeaderEpochReplay.segmentOf(contents.segments(), range.startOffset());
+        return (segment != contents.active() && !compactions.checkpoint().equals(CompactionCheckpoint.NOTHING))
+                || segment.baseOffset()
                         < Math.max(
                                 maintenance.compactionReach(), contents.start().offset());
     }

@@ -34,7 +34,6 @@ public final class PeerCompaction {
                 .answered(
                         peers,
                         cleanedTo(),
-                        compactions.nextHorizonMs(),
                         contents.config().cleanup().compaction().tombstoneMs(),
                         nowMs);
     }

@@ -362,7 +362,7 @@ final class ReplicaRepairer {
                                             range, plan.get().batches()))));
         } else {
             beginGiveUp(
-                    new GiveUpRequest.Result(List.of(), List.of(), copies),
+                    new GiveUpRequest.Result(doubtful, List.of(), copies),
                     copies.stream()
                             .<RepairSource>map(copy -> new RepairSource.Forced(range, copy))
                             .toList());

@@ -11,13 +11,15 @@ import java.util.OptionalLong;
  * has a value whose tombstone another one has removed, and each can repair the others without bringing back a deleted key.
  *
  * <p>When a delete horizon passes, the replica asks the others how far they are compacted. If a compaction then has to keep
- * tombstones, it asks them to compact that far. A replica that has not answered for {@code delete.retention.ms} is ignored.
- * Pure, and not thread-safe. Times are those of the wall clock.
+ * tombstones, it asks them to compact that far. A replica is ignored once it has been silent for {@code delete.retention.ms}, or
+ * has made no progress for that long and for an hour. Pure, and not thread-safe. Times are those of the wall clock.
  */
 public final class TombstoneHold {
     private static final Backoff REQUESTS = new Backoff(1_000, 60_000);
 
-    private record Report(long cleanedTo, long timeMs) {}
+    private static final long PROGRESS_WAIT_MS_MIN = 3_600_000;
+
+    private record Report(long cleanedTo, long answerMs, long progressMs) {}
 
     private final Map<BrokerId, Report> reports = new HashMap<>();
 
@@ -26,6 +28,10 @@ public final class TombstoneHold {
     /** The offset after the last tombstone that the last compaction had to keep, or 0 if it kept none. */
     private long heldBelow;
 
+    /** The horizon for which the replicas are being asked, and when the first request for it was made. */
+    private long askedHorizonMs = Long.MIN_VALUE;
+
+    private long firstAskedAtMs;
     private long askedAtMs;
     private long pauseMs;
 
@@ -56,6 +62,10 @@ public final class TombstoneHold {
         if (nowMs < horizonMs || releases(horizonMs) || Math.abs(nowMs - askedAtMs) < pauseMs) {
             return OptionalLong.empty();
         }
+        if (horizonMs != askedHorizonMs) {
+            askedHorizonMs = horizonMs;
+            firstAskedAtMs = nowMs;
+        }
         askedAtMs = nowMs;
         pauseMs = REQUESTS.afterMs(pauseMs);
         return OptionalLong.of(heldBelow);
@@ -66,19 +76,27 @@ public final class TombstoneHold {
      *
      * @param peers how far each other replica is compacted, or empty if it has not answered
      * @param cleanedTo how far this replica is compacted
-     * @param horizonMs the earliest horizon of this replica's tombstones, from which on it has been asking
      */
-    public void answered(
-            Map<BrokerId, OptionalLong> peers, long cleanedTo, long horizonMs, long retentionMs, long nowMs) {
+    public void answered(Map<BrokerId, OptionalLong> peers, long cleanedTo, long retentionMs, long nowMs) {
         reports.keySet().retainAll(peers.keySet());
         appliedBelow = cleanedTo;
         answeredAtMs = nowMs;
         peers.forEach((peer, answer) -> {
-            answer.ifPresent(offset -> reports.put(peer, new Report(offset, nowMs)));
-            Report last = reports.getOrDefault(peer, new Report(0, horizonMs));
-            if (answer.isPresent() || nowMs - Math.max(last.timeMs(), horizonMs) < retentionMs) {
+            Report last = reports.getOrDefault(peer, new Report(0, 0, 0));
+            if (answer.isPresent()) {
+                long offset = answer.getAsLong();
+                last = new Report(offset, nowMs, offset == last.cleanedTo() ? last.progressMs() : nowMs);
+                reports.put(peer, last);
+            }
+            boolean isSilent = answer.isEmpty() && waitedMs(last.answerMs(), nowMs) >= retentionMs;
+            boolean isStuck = waitedMs(last.progressMs(), nowMs) >= Math.max(retentionMs, PROGRESS_WAIT_MS_MIN);
+            if (!isSilent && !isStuck) {
                 appliedBelow = Math.min(appliedBelow, last.cleanedTo());
             }
         });
+    }
+
+    private long waitedMs(long sinceMs, long nowMs) {
+        return nowMs - Math.max(sinceMs, firstAskedAtMs);
     }
 }

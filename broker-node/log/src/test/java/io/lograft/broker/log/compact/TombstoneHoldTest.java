@@ -41,7 +41,7 @@ class TombstoneHoldTest {
         hold.compacted(90);
         assertThat(hold.nextRequest(HORIZON_MS, HORIZON_MS)).hasValue(90);
 
-        answer(OptionalLong.of(89), HORIZON_MS + 10 * RETENTION_MS);
+        answer(OptionalLong.of(89), HORIZON_MS + 3 * RETENTION_MS);
         assertThat(hold.releases(HORIZON_MS)).isFalse();
 
         answer(OptionalLong.of(90), HORIZON_MS + 11 * RETENTION_MS);
@@ -50,15 +50,28 @@ class TombstoneHoldTest {
 
     @Test
     void aPeerIsIgnoredOnceItHasBeenSilentForTheRetentionTime() {
-        answer(OptionalLong.empty(), HORIZON_MS + RETENTION_MS - 1);
+        long firstAskedMs = 5 * HORIZON_MS;
+        hold.nextRequest(HORIZON_MS, firstAskedMs);
+        answer(OptionalLong.empty(), firstAskedMs + RETENTION_MS - 1);
         assertThat(hold.appliedBelow()).isZero();
 
-        long answeredMs = HORIZON_MS + RETENTION_MS;
+        long answeredMs = firstAskedMs + RETENTION_MS;
         answer(OptionalLong.of(70), answeredMs);
         answer(OptionalLong.empty(), answeredMs + RETENTION_MS - 1);
         assertThat(hold.appliedBelow()).isEqualTo(70);
 
         answer(OptionalLong.empty(), answeredMs + RETENTION_MS);
+        assertThat(hold.appliedBelow()).isEqualTo(CLEANED_TO);
+    }
+
+    @Test
+    void aPeerThatCannotCompactIsIgnoredAfterAnHour() {
+        hold.nextRequest(HORIZON_MS, HORIZON_MS);
+        answer(OptionalLong.of(70), HORIZON_MS);
+        answer(OptionalLong.of(70), HORIZON_MS + 3_599_999);
+        assertThat(hold.appliedBelow()).isEqualTo(70);
+
+        answer(OptionalLong.of(70), HORIZON_MS + 3_600_000);
         assertThat(hold.appliedBelow()).isEqualTo(CLEANED_TO);
     }
 
@@ -73,6 +86,6 @@ class TombstoneHoldTest {
     }
 
     private void answer(OptionalLong cleanedTo, long nowMs) {
-        hold.answered(Map.of(PEER, cleanedTo), CLEANED_TO, HORIZON_MS, RETENTION_MS, nowMs);
+        hold.answered(Map.of(PEER, cleanedTo), CLEANED_TO, RETENTION_MS, nowMs);
     }
 }

@@ -73,8 +73,13 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
                             + ", and has too few offsets to abort them all; only deleting the records before offset "
                             + range.endOffset() + " removes it"));
         }
+        return refusalOf(new Result(doubtful, plan.get().undecided(), List.of()));
+    }
+
+    /** Returns why these consequences are not accepted, if they are not. */
+    public Optional<Failure> refusalOf(Result consequences) {
         List<RepairSource> replicas =
-                doubtful.stream().filter(RepairSource.Replica.class::isInstance).toList();
+                consequences.doubtful().stream().filter(RepairSource.Replica.class::isInstance).toList();
         if (!replicas.isEmpty()) {
             // A replica that keeps the records would differ from the others for good (R3).
             return Optional.of(new Failure(
@@ -82,16 +87,11 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
                     "the replica on " + listed(replicas) + " may still have " + range
                             + "; start that broker, or reassign the partition to other brokers"));
         }
-        return refusalOf(new Result(doubtful, plan.get().undecided(), List.of()));
-    }
-
-    /** Returns why the request's mode does not accept these consequences, if it does not. */
-    public Optional<Failure> refusalOf(Result consequences) {
         if (mode == Mode.SAFE && !consequences.usedCopies().isEmpty()) {
             return Optional.of(new Failure(
                     ErrorCode.UNSAFE_CHANGE,
                     range + " can be filled from " + listed(consequences.usedCopies())
-                            + ", but deleted keys may return, because the copies are compacted differently"));
+                            + ", but deleted keys or aborted records may return, because the copies are compacted differently"));
         }
         if (mode == Mode.SAFE && !consequences.doubtful().isEmpty()) {
             return Optional.of(
