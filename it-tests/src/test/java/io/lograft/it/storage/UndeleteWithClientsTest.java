@@ -13,6 +13,7 @@ import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.kafka.ExampleClients;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class UndeleteWithClientsTest {
     private static final String TIERED = " -p 1 -r 1 -c remote.storage.enable=true";
+
+    /** Writes each line of its input, and answers with the error, or None. */
+    private static final String WRITE_EACH_LINE = """
+            import sys
+            from confluent_kafka import Producer
+            producer = Producer({"bootstrap.servers": sys.argv[1], "enable.idempotence": True, "message.timeout.ms": 60000})
+            for line in sys.stdin:
+                producer.produce("orders", line.strip(), on_delivery=lambda error, record: print(error, flush=True))
+                producer.flush()
+            """;
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(1).withKafka().withRest();
@@ -108,6 +119,28 @@ class UndeleteWithClientsTest {
     }
 
     @Test
+    void anIdempotentProducerOfLibrdkafkaContinuesAfterAnExchange() throws Exception {
+        ExampleClients.buildOrSkip("python");
+        operator.runs("topic create orders" + TIERED);
+        Process producer = new ProcessBuilder(ExampleClients.python(), "-c", WRITE_EACH_LINE, brokers.kafkaBootstrap())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            write(producer, "before");
+            operator.runs("topic delete orders");
+            operator.runs("topic create orders -p 1 -r 1");
+            write(producer, "between");
+            String replaced = restore("orders");
+            write(producer, "after");
+
+            assertThat(read("orders")).containsExactly("before", "after");
+            assertThat(read(replaced)).containsExactly("between");
+        } finally {
+            producer.destroyForcibly();
+        }
+    }
+
+    @Test
     void receiptsAndTransactionsCountOnlyForTheirIncarnation() throws Exception {
         operator.runs("topic create jobs" + TIERED);
         operator.runs("queue create workers --topic jobs");
@@ -167,6 +200,12 @@ class UndeleteWithClientsTest {
 
     private static Curl.Answer settle(Curl http, String receipt) throws IOException, InterruptedException {
         return http.post("/queues/workers/settle?action=ack", "{\"receipt\":\"" + receipt + "\"}");
+    }
+
+    private static void write(Process producer, String value) throws IOException {
+        producer.outputWriter().write(value + "\n");
+        producer.outputWriter().flush();
+        assertThat(producer.inputReader().readLine()).as("the error of " + value).isEqualTo("None");
     }
 
     private static List<String> write(KafkaProducer<String, String> producer, String topic, String prefix, int count)

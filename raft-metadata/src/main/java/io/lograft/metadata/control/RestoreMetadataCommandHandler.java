@@ -84,7 +84,8 @@ public final class RestoreMetadataCommandHandler {
         String wanted = step.newName().isEmpty() ? name : step.newName();
         return image.topic(wanted)
                 .map(holder -> exchange(image, step, deleted, holder))
-                .orElseGet(() -> bringBack(image, step, deleted, wanted));
+                .orElseGet(() -> bringBack(
+                        image, step, deleted, wanted, !wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS)));
     }
 
     /** Both topics change in one step, so that no client can create the name in between. */
@@ -108,8 +109,9 @@ public final class RestoreMetadataCommandHandler {
                             + " --as NEW");
         }
         List<MetadataRecord> records = new ArrayList<>(TopicNameExchange.moveAside(holder, otherName));
+        // Producers have gone on counting in the other topic, so the sequences in the restored one are outdated.
         MetadataCommandResult restored =
-                bringBack(image.apply(image.index() + 1, records), step, deleted, holder.name());
+                bringBack(image.apply(image.index() + 1, records), step, deleted, holder.name(), true);
         if (!restored.reply().isOk()) {
             return restored;
         }
@@ -117,11 +119,10 @@ public final class RestoreMetadataCommandHandler {
         return new MetadataCommandResult(records, restored.reply());
     }
 
-    /** Restores a deleted topic under a name that is free. */
+    /** Restores a deleted topic under a name that is free. {@code isRenamed}: it is not the last that had this name. */
     private static MetadataCommandResult bringBack(
-            ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, String wanted) {
+            ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, String wanted, boolean isRenamed) {
         Optional<TopicImage> sealed = image.hostedTopic(step.id());
-        boolean isRenamed = !wanted.equals(deleted.topic().name()) && image.supports(Feature.RENAMED_EPOCHS);
         if (sealed.isPresent()) {
             TopicImage next = sealed.get()
                     .withGrowth(inNextIncarnation(image, sealed.get().growth()));

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.replica.PendingProduceRequests.Pending;
 import io.lograft.model.Amount;
@@ -84,7 +85,22 @@ final class LeaderProduceHandler {
 
     /** Whether the batch is new, a retry, or out of order. */
     SequenceCheckResult checkSequence(ReplicaEvent.Produced event) {
-        return log.checkSequence(event.header(), event.sequences(), renamedOffset());
+        long renamedOffset = renamedOffset();
+        if (renamedOffset > 0 && continuesTransactionFromBelow(event.header(), renamedOffset)) {
+            // Its retries cannot be recognized, so it could commit a record twice.
+            return new SequenceCheckResult.Refused(
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    "the topic was deleted and restored during this transaction; abort the transaction");
+        }
+        return log.checkSequence(event.header(), event.sequences(), renamedOffset);
+    }
+
+    private boolean continuesTransactionFromBelow(BatchHeader batch, long offset) {
+        if (!batch.isTransactional() || batch.isControl()) {
+            return false;
+        }
+        PartitionProducerStatus producer = log.producer(batch.producerId());
+        return producer.isOpen() && producer.epoch() == batch.producerEpoch() && producer.openOffset() < offset;
     }
 
     /**

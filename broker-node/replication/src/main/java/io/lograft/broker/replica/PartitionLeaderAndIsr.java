@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param minimum the ISR size needed to commit: min.insync.replicas, or the replication factor if that is less
  * @param flushMode whether a record must be flushed to count as replicated
  * @param lastUncleanEpoch the newest leader epoch that began with an unclean election, -1 for none
- * @param renamedEpoch the first leader epoch after the topic was restored under another name, 0 if it never was
+ * @param renamedEpoch the first leader epoch after the topic was renamed or exchanged, 0 if it never was
  */
 public record PartitionLeaderAndIsr(
         BrokerId self,

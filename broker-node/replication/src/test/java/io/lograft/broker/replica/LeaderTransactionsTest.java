@@ -21,6 +21,18 @@ final class LeaderTransactionsTest {
     private final TransactionalLeader leader = new TransactionalLeader();
 
     @Test
+    void aTransactionFromBeforeAnExchangeCannotWriteItsBatchAgain() {
+        leader.open(0, V2, 1);
+        leader.leadRenamed();
+
+        assertThat(leader.code(leader.records(0, 0, V2))).isEqualTo(ErrorCode.INVALID_TRANSACTION_STATE);
+
+        leader.marker(0, V2, 1, ABORT);
+        leader.open(1, V2, 2);
+        assertThat(leader.log).containsExactly("0:0", "ABORT 1", "1:0");
+    }
+
+    @Test
     void batchesWaitForOneAdmissionAndKeepTheirOrder() {
         for (int sequence = 0; sequence < 5; sequence++) {
             leader.records(0, sequence, V2);

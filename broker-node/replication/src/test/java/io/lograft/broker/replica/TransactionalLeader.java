@@ -49,9 +49,16 @@ final class TransactionalLeader {
     private long nowMs = 1_000;
     private long flushed;
     private int leaderEpoch;
+    private int renamedEpoch;
 
     TransactionalLeader() {
         driver = new StateMachineDriver<>(replica::on, this::execute, () -> nowMs, StateMachineInterceptor.none());
+        leadAgain();
+    }
+
+    /** A restore has renamed the topic, or exchanged it with another one. */
+    void leadRenamed() {
+        renamedEpoch = leaderEpoch + 1;
         leadAgain();
     }
 
@@ -60,7 +67,7 @@ final class TransactionalLeader {
         List<PartitionLeaderAndIsr.Member> members =
                 List.of(new PartitionLeaderAndIsr.Member(SELF, 1, true, false, true));
         turn(new ReplicaEvent.MetadataChanged(new PartitionLeaderAndIsr(
-                SELF, 1, Optional.of(SELF), leaderEpoch, leaderEpoch, members, 1, FlushMode.COMMIT, -1)));
+                SELF, 1, Optional.of(SELF), leaderEpoch, leaderEpoch, members, 1, FlushMode.COMMIT, -1, renamedEpoch)));
     }
 
     /** Sends a batch of one record, and returns the request's id. */

@@ -169,8 +169,9 @@ public final class ProducerStates {
                     "the batch is not transactional, but a transaction is open since offset " + known.openOffset);
         }
         if (batch.producerEpoch() > known.epoch) {
-            return batch.baseSequence() == 0
-                    ? SequenceCheckResult.NEW
+            boolean isOutdated = fromOffset > 0 && known.lastOffset() < fromOffset;
+            return batch.baseSequence() == 0 || isOutdated
+                    ? checkFirst(batch, sent)
                     : refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a new epoch starts at sequence 0");
         }
         boolean hasBatch = !known.batches.isEmpty() && known.lastOffset() >= fromOffset;

@@ -158,4 +158,14 @@ final class ProducerStatesTest {
                     .isEmpty();
         }
     }
+
+    @Test
+    void aProducerThatRaisedItsEpochInAnotherTopicOfTheNameContinues() {
+        append(0, 0, 3, 0);
+        BatchHeader later = batch(1, 20, 1, 0);
+
+        assertRefused(states.check(later, SentSequences.NONE, 3), ErrorCode.UNKNOWN_PRODUCER);
+        assertThat(states.check(later, SentSequences.OLDEST_PENDING, 3)).isEqualTo(SequenceCheckResult.NEW);
+        assertRefused(states.check(later, SentSequences.OLDEST_PENDING, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE);
+    }
 }

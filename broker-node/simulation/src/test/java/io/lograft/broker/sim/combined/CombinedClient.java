@@ -161,7 +161,14 @@ final class CombinedClient {
                         }
                         case ProduceOutcome.Refused refused when !refused.code().isRetriable() -> answer.accept(false);
                         case null, default ->
-                            cluster.after(world.between(20, 200), () -> produce(batch, options, transaction, answer));
+                            cluster.after(world.between(20, 200), () -> {
+                                // The leader would not recognize the retry, so the SDK fails the batch.
+                                if (cluster.run().ledger().isRenamedSince(partition.id(), epoch)) {
+                                    answer.accept(false);
+                                } else {
+                                    produce(batch, options, transaction, answer);
+                                }
+                            });
                     }
                 });
     }

@@ -35,6 +35,7 @@ final class Ledger {
 
     /** How often each topic has come back after a deletion. */
     private final Map<TopicId, Integer> undeletions = new HashMap<>();
+    private final Map<TopicId, List<Integer>> renamedEpochs = new HashMap<>();
 
     /** The deleted topics whose purge has begun. */
     private final Set<TopicId> forfeited = new HashSet<>();
@@ -180,6 +181,7 @@ final class Ledger {
             if (before.remote().isRestorable(topic.id()) && !topic.isSealed()) {
                 undeletions.merge(topic.id(), 1, Integer::sum);
                 requireExchange(before, now, topic);
+                renamedEpochs.put(topic.id(), topic.growth().renamedEpochs());
                 run.tally()
                         .count(
                                 before.hostedTopic(topic.id()).isPresent()
@@ -300,6 +302,12 @@ final class Ledger {
     /** The name that the partition's topic was created with. */
     String kind(PartitionId partition) {
         return kinds.get(partition.topic());
+    }
+
+    /** Returns true if a restore has renamed or exchanged the partition's topic since this leader epoch. */
+    boolean isRenamedSince(PartitionId partition, int leaderEpoch) {
+        List<Integer> epochs = renamedEpochs.getOrDefault(partition.topic(), List.of());
+        return partition.partition() < epochs.size() && epochs.get(partition.partition()) > leaderEpoch;
     }
 
     int undeletionCount(TopicId topic) {
