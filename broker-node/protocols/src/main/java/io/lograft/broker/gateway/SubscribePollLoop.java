@@ -7,6 +7,7 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,9 +39,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> releasing = new HashSet<>();
 
-    /**
-     * The topics of the partitions whose release is overdue. Until it comes, the client's commits are meant for those.
-     */
+    /** The topics of the partitions that the client has lost, and not released. Its commits may still be for those. */
     private final Map<TopicPartition, TopicId> unreleased = new HashMap<>();
 
     private SubscribeStreamOffsetCommitter commits;
@@ -109,9 +108,12 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     }
 
     private boolean mayCommit(TopicPartition partition) {
-        TopicId meant = unreleased.get(partition);
-        return (assigned.contains(partition) || releasing.contains(partition))
-                && (meant == null || reader.topicId(partition).equals(Optional.of(meant)));
+        return assigned.contains(partition) || releasing.contains(partition);
+    }
+
+    private boolean isUnreleasedInAnotherTopic(TopicPartition partition) {
+        TopicId former = unreleased.get(partition);
+        return former != null && !reader.topicId(partition).equals(Optional.of(former));
     }
 
     private void released(TopicPartition partition) {
@@ -189,6 +191,17 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
 
     @Override
     public void assigned(Map<TopicPartition, Long> offsets) {
+        Optional<TopicPartition> ambiguous = offsets.keySet().stream()
+                .filter(this::isUnreleasedInAnotherTopic)
+                .findFirst();
+        if (ambiguous.isPresent()) {
+            // A commit has only the topic's name, so a late one would skip records of the new topic.
+            session.end(GrpcErrors.exception(
+                    ErrorCode.UNAVAILABLE,
+                    "topic " + ambiguous.get().topic()
+                            + " was recreated or restored after this stream had lost it; subscribe again"));
+            return;
+        }
         assigned.addAll(offsets.keySet());
         if (isPaused) {
             reader.pause(offsets.keySet());
@@ -220,8 +233,6 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
         }
         commits.sendDone();
         if (!releasing.isEmpty() && !session.hasEnded()) {
-            releasing.forEach(
-                    partition -> reader.topicId(partition).ifPresent(id -> unreleased.putIfAbsent(partition, id)));
             sendLost(releasing);
         }
         releasing.clear();
@@ -260,6 +271,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     }
 
     private void sendLost(Set<TopicPartition> partitions) {
+        partitions.forEach(partition -> reader.topicId(partition).ifPresent(id -> unreleased.put(partition, id)));
         SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
         partitions.forEach(partition -> response.addLost(SimpleApiRecordConverter.partition(partition)));
         session.send(response.build());

@@ -167,16 +167,49 @@ final class SubscribePollLoopTest {
     }
 
     @Test
-    void aLateCommitDoesNotCountForAnotherTopicOfTheName() throws InterruptedException {
+    void aStreamEndsIfAnUnreleasedPartitionReturnsAsAnotherTopic() throws InterruptedException {
         loseAPartitionThatIsNotReleasedInTime();
         reader.recreateTopic();
         reader.come(Map.of(FIRST, 0L));
-        next();
 
+        assertEnd(ErrorCode.UNAVAILABLE, "subscribe again");
+        assertThat(call.sent).isEmpty();
+    }
+
+    @Test
+    void aStreamEndsIfAPartitionOfARemovedMemberReturnsAsAnotherTopic() throws InterruptedException {
+        start(1_000, "g");
+        reader.come(Map.of(FIRST, 0L));
+        next();
+        reader.lose(Set.of(FIRST));
+        next();
+        reader.recreateTopic();
+        reader.come(Map.of(FIRST, 0L));
+
+        assertEnd(ErrorCode.UNAVAILABLE, "subscribe again");
+    }
+
+    @Test
+    void aLostPartitionMayReturnAsTheSameTopic() throws InterruptedException {
+        loseAPartitionThatIsNotReleasedInTime();
+
+        assertCommitsOnceAssigned();
+    }
+
+    @Test
+    void aPartitionThatWasReleasedLateMayReturnAsAnotherTopic() throws InterruptedException {
+        loseAPartitionThatIsNotReleasedInTime();
+        session.onNext(release(FIRST));
         session.onNext(commit(position(FIRST, 150)));
         assertThat(next().getCommitted(0).hasFailure()).isTrue();
+        reader.recreateTopic();
 
-        session.onNext(release(FIRST));
+        assertCommitsOnceAssigned();
+    }
+
+    private void assertCommitsOnceAssigned() throws InterruptedException {
+        reader.come(Map.of(FIRST, 0L));
+        next();
         session.onNext(commit(position(FIRST, 1)));
         assertThat(reader.nextCommit().offsets()).isEqualTo(Map.of(FIRST, 1L));
     }
