@@ -6,6 +6,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
+import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.ErrorCode;
@@ -31,10 +32,6 @@ public final class AutoTopicCreator {
     private static final int IN_FLIGHT_MAX = 1_000;
 
     private static final int REPORTED_MAX = 1_000;
-
-    /** The second code is that of a name which a deleted topic keeps. */
-    private static final Set<ErrorCode> REFUSALS_BY_POLICY =
-            Set.of(ErrorCode.POLICY_VIOLATION, ErrorCode.TOPIC_ALREADY_EXISTS);
 
     private final TopicAdminService changes;
     private final MetadataCommandBatchFactory batches;
@@ -78,8 +75,7 @@ public final class AutoTopicCreator {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             CompletableFuture<MetadataCommandReply> created = together.create(name, 0, 0, Map.of(), false);
             // A policy refuses before the batch is sent.
-            if (created.state() == Future.State.SUCCESS
-                    && REFUSALS_BY_POLICY.contains(created.resultNow().error())) {
+            if (created.state() == Future.State.SUCCESS && created.resultNow().error() == ErrorCode.POLICY_VIOLATION) {
                 inFlight.remove(name);
                 return refusedByPolicy(name, created.resultNow());
             }
@@ -108,7 +104,7 @@ public final class AutoTopicCreator {
             LOG.warn("a topic was not created automatically: {}", refusal.message());
         }
         // Only after this code does a client keep asking, and so notice a restore.
-        return refusal.error() == ErrorCode.TOPIC_ALREADY_EXISTS
+        return TopicPolicyGuard.isReservation(refusal, name)
                 ? Errors.UNKNOWN_TOPIC_OR_PARTITION
                 : Errors.POLICY_VIOLATION;
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.admin;
 
+import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
@@ -92,7 +93,7 @@ public final class TopicHandlers {
                         orDefault(topic.replicationFactor()),
                         settings,
                         validateOnly)
-                .thenApply(reply -> created(topic, reply));
+                .thenApply(reply -> created(topic, asKafkaReply(topic, reply)));
     }
 
     private CompletableFuture<CreatableTopicResult> createAt(
@@ -108,11 +109,19 @@ public final class TopicHandlers {
         }
         return isWhole
                 ? changes.create(topic.name(), List.copyOf(replicas.values()), settings, validateOnly)
+                        .thenApply(reply -> asKafkaReply(topic, reply))
                         .thenApply(reply -> created(topic, reply).setErrorCode(placementCode(reply)))
                 : CompletableFuture.completedFuture(refused(
                         topic,
                         Errors.INVALID_REPLICA_ASSIGNMENT,
                         "partitions " + replicas.keySet() + " are assigned; they are numbered from 0 without a gap"));
+    }
+
+    /** Reports a reserved name as Kafka reports a topic that is marked for deletion. Kafka Streams then keeps trying. */
+    private static MetadataCommandReply asKafkaReply(CreatableTopic topic, MetadataCommandReply reply) {
+        return TopicPolicyGuard.isReservation(reply, topic.name())
+                ? MetadataCommandReply.refused(ErrorCode.TOPIC_ALREADY_EXISTS, reply.message())
+                : reply;
     }
 
     /** Returns Kafka's error code for a request with an explicit replica assignment. */

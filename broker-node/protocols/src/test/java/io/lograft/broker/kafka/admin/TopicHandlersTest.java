@@ -1,5 +1,15 @@
 package io.lograft.broker.kafka.admin;
 
+import java.util.TreeMap;
+import java.util.Optional;
+import java.util.Map;
+import io.lograft.model.TopicId;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.fuzz.FuzzedMetadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.kafka.ServedBroker;
@@ -67,6 +77,24 @@ final class TopicHandlersTest {
                 .isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
         assertThat(addPartition("orders", 4, List.of(1))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
         assertThat(addPartition("orders", 4, List.of())).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+    }
+
+    @Test
+    void aReservedNameExistsForKafkasClients() {
+        FuzzedMetadata metadata = broker.metadata();
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        new DynamicConfigService(metadata::submit)
+                .alter(SettingsOwner.ALL_BROKERS, Map.of("topic.policy.reserve.deleted.pattern", ".*"), List.of(), false)
+                .join();
+        var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
+        metadata.submit(new MetadataCommand.CreateTopic(
+                new TopicId(9, 9), "kept", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));
+        metadata.submit(new MetadataCommand.DeleteTopic("kept", Optional.empty()));
+
+        assertThat(List.of(create("kept"), create("kept", List.of(1)))).allSatisfy(result -> {
+            assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
+            assertThat(result.errorMessage()).contains("keeps its name");
+        });
     }
 
     @SafeVarargs

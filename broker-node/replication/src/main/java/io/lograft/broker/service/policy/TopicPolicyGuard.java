@@ -9,6 +9,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
@@ -133,22 +134,39 @@ public final class TopicPolicyGuard {
                 || !areValid(image, create.configs())) {
             return Optional.empty();
         }
-        if (policy.reserves(name)
-                && image.topic(name).isEmpty()
-                && image.remote().hasRestorable(name)) {
-            // Kafka Streams takes this code for a topic that is marked for deletion, and keeps trying.
-            return Optional.of(MetadataCommandReply.refused(
-                    ErrorCode.TOPIC_ALREADY_EXISTS,
-                    "the deleted topic " + name + " keeps its name, because of "
-                            + TopicPolicySettingTable.RESERVE_DELETED_PATTERN.key() + "; run lograft topic restore "
-                            + name + ", or lograft topic purge " + name));
+        if (policy.reserves(name)) {
+            Optional<TopicImage> holder = image.topic(name);
+            if (holder.isEmpty() && image.remote().hasRestorable(name)) {
+                return Optional.of(reserved(name));
+            }
+            // The quorum may have deleted the topic by now, and would create the name.
+            if (holder.flatMap(topic -> RemoteStorageSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()))
+                    .orElse(false)) {
+                return Optional.of(exists(name));
+            }
         }
         // Applications create their topics at each start, and rely on TOPIC_ALREADY_EXISTS. That answer is not left to
         // the quorum, which may have deleted the topic by now.
         return reply(name, ofTopic(image, name, create.configs(), shape, policy))
-                .map(refusal -> image.topic(name).isEmpty()
-                        ? refusal
-                        : MetadataCommandReply.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " exists"));
+                .map(refusal -> image.topic(name).isEmpty() ? refusal : exists(name));
+    }
+
+    private static MetadataCommandReply exists(String name) {
+        return MetadataCommandReply.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " exists");
+    }
+
+    /** Callers take TOPIC_ALREADY_EXISTS for a topic that they can use, so this refusal has another code. */
+    private static MetadataCommandReply reserved(String name) {
+        return MetadataCommandReply.refused(
+                ErrorCode.POLICY_VIOLATION,
+                "the deleted topic " + name + " keeps its name, because of "
+                        + TopicPolicySettingTable.RESERVE_DELETED_PATTERN.key() + "; run lograft topic restore "
+                        + name + ", or lograft topic purge " + name);
+    }
+
+    /** Returns true if the reply refuses to create this name because a deleted topic keeps it. */
+    public static boolean isReservation(MetadataCommandReply reply, String name) {
+        return reply.equals(reserved(name));
     }
 
     /**

@@ -233,23 +233,14 @@ final class TopicPolicyGuardTest {
     void aDeletedTopicKeepsAReservedNameUntilItIsPurged() {
         set("topic.policy.reserve.deleted.pattern", ".+-changelog");
         for (String name : List.of("counts-changelog", "scratch")) {
-            world.submit(new MetadataCommand.CreateTopic(
-                    new TopicId(7, name.length()),
-                    name,
-                    1,
-                    1,
-                    new TreeMap<>(Map.of("remote.storage.enable", "true")),
-                    TopicDefaults.STANDARD,
-                    0,
-                    false,
-                    false));
+            createWithRemoteStorage(name);
             world.submit(new MetadataCommand.DeleteTopic(name, Optional.empty()));
         }
 
         create("scratch", 1, 1, Map.of());
         MetadataCommandReply refusal =
                 topics.create("counts-changelog", 1, 1, Map.of(), false).join();
-        assertThat(refusal.error()).isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
+        assertThat(refusal.error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
         assertThat(refusal.message()).contains("topic restore counts-changelog", "topic purge counts-changelog");
 
         TopicId deleted = new TopicId(7, "counts-changelog".length());
@@ -258,6 +249,34 @@ final class TopicPolicyGuardTest {
         world.submit(
                 new MetadataCommand.AdvanceDeletedTopic(deleted, MetadataCommand.AdvanceDeletedTopic.Step.PURGING, 0));
         create("counts-changelog", 1, 1, Map.of());
+    }
+
+    @Test
+    void aBrokerThatHasNotSeenTheDeletionDoesNotCreateAReservedName() {
+        set("topic.policy.reserve.deleted.pattern", ".*");
+        createWithRemoteStorage("orders");
+        ClusterImage outdated = world.image();
+        world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+
+        MetadataCommandReply reply = new TopicAdminService(controller, TopicDefaults.STANDARD, () -> outdated)
+                .create("orders", 1, 1, Map.of(), false)
+                .join();
+
+        assertThat(reply.error()).isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
+        assertThat(world.image().topic("orders")).isEmpty();
+    }
+
+    private void createWithRemoteStorage(String name) {
+        world.submit(new MetadataCommand.CreateTopic(
+                new TopicId(7, name.length()),
+                name,
+                1,
+                1,
+                new TreeMap<>(Map.of("remote.storage.enable", "true")),
+                TopicDefaults.STANDARD,
+                0,
+                false,
+                false));
     }
 
     @Test
