@@ -27,8 +27,16 @@ public final class TopicNameExchange {
      * restored topic, so that a repeated call finds it too.
      */
     public static String nameOfReplaced(String name, TopicId restored, int incarnation) {
-        return name.substring(0, Math.min(name.length(), FORMER_CHARS_MAX)) + MARK
-                + HexFormat.of().toHexDigits((int) restored.low()) + "-" + incarnation;
+        return prefixOfReplaced(name) + HexFormat.of().toHexDigits((int) restored.low()) + "-" + incarnation;
+    }
+
+    private static String prefixOfReplaced(String name) {
+        return name.substring(0, Math.min(name.length(), FORMER_CHARS_MAX)) + MARK;
+    }
+
+    /** Returns true if the topic had this name until a restore took it. */
+    public static boolean hadName(TopicImage topic, String name) {
+        return topic.incarnation() > 0 && topic.name().startsWith(prefixOfReplaced(name));
     }
 
     /** Returns true if a restore has taken this topic's name, and no operator has made it writable since. */
@@ -40,7 +48,7 @@ public final class TopicNameExchange {
 
     /** Returns why this topic has to keep its name, or empty if it can get the new one. */
     static Optional<String> blockedReason(ClusterImage image, TopicImage holder, String newName) {
-        if (holder.incarnation() > 0) {
+        if (wasRestored(holder)) {
             // Otherwise a repeated command would put an older topic in the place of the one that it has just restored.
             return Optional.of("it was restored itself");
         }
@@ -48,6 +56,13 @@ public final class TopicNameExchange {
             return Optional.of(holder.internal() ? "it is internal" : "it belongs to a mirror");
         }
         return image.topic(newName).map(taken -> "its new name " + newName + " is taken too");
+    }
+
+    /** Before there were incarnations, only a restore that renamed the topic or could lose records left a trace. */
+    private static boolean wasRestored(TopicImage topic) {
+        return topic.incarnation() > 0
+                || topic.restoredEpoch() > 0
+                || !topic.growth().renamedEpochs().isEmpty();
     }
 
     /** Returns the records that move the topic to its new name. */

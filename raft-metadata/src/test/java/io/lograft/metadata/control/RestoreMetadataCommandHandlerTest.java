@@ -71,6 +71,35 @@ final class RestoreMetadataCommandHandlerTest {
     }
 
     @Test
+    void anExchangeEndsTheSequencesOfTheRestoredTopic() {
+        PartitionId deleted = deleteOrders(MetadataVersion.LATEST);
+        world.topic("orders", 1, 3, Map.of());
+
+        exchange(deleted);
+
+        assertThat(world.image().topic("orders").orElseThrow().growth().renamedEpochs())
+                .containsExactly(world.partition(deleted).leaderEpoch());
+    }
+
+    @Test
+    void aRestoreUnderAFreeNameKeepsTheSequences() {
+        exchange(deleteOrders(MetadataVersion.LATEST));
+
+        assertThat(world.image().topic("orders").orElseThrow().growth().renamedEpochs())
+                .isEmpty();
+    }
+
+    @Test
+    void aTopicThatWasRestoredBeforeThereWereIncarnationsKeepsItsName() {
+        PartitionId older = deleteOrders(Feature.RESTORE_EPOCHS.version());
+        PartitionId newer = deleteOrders(Feature.RESTORE_EPOCHS.version());
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(newer.topic(), 0)));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+
+        assertThat(exchange(older).message()).contains("it was restored itself");
+    }
+
+    @Test
     void aTopicThatWasRestoredItselfKeepsItsName() {
         PartitionId older = deleteOrders(MetadataVersion.LATEST);
         PartitionId newer = deleteOrders(MetadataVersion.LATEST);

@@ -4,6 +4,7 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -88,14 +89,15 @@ public final class LostReplicaFinder {
     }
 
     /**
-     * Returns the partitions that had this name before they were sealed or restored. Files without a topic id cannot
-     * follow such a rename.
+     * Returns the partitions that had this name before they were sealed, restored or replaced. Files without a topic id
+     * cannot follow such a rename.
      */
     public static Stream<PartitionId> byFormerName(ClusterImage image, TopicPartition name) {
         return image.hostedTopics().stream()
                 .filter(topic -> !topic.name().equals(name.topic()))
                 .filter(topic -> SealedNames.belongsTo(name.topic(), topic.id())
-                        || topic.name().equals(SealedNames.of(name.topic(), topic.id())))
+                        || topic.name().equals(SealedNames.of(name.topic(), topic.id()))
+                        || TopicNameExchange.hadName(topic, name.topic()))
                 .map(topic -> new PartitionId(topic.id(), name.partition()));
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.cluster;
 
+import io.lograft.metadata.control.TopicNameExchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
@@ -185,5 +186,19 @@ class LostReplicaFinderTest {
 
         assertThat(LostReplicaFinder.find(waiting, SELF, List.of(), true))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+    }
+
+    @Test
+    void filesWithoutATopicIdMayBelongToTheTopicThatARestoreHasRenamed() {
+        String newName = TopicNameExchange.nameOfReplaced("orders", new TopicId(8, 8), 1);
+        MetadataRecord.TopicRecord renamed =
+                new MetadataRecord.TopicRecord(TOPIC, newName, 1, FlushMode.COMMIT, new TreeMap<>(), false);
+        ClusterImage exchanged = image.apply(
+                21, List.of(renamed.with(renamed.configs(), renamed.growth().inNextIncarnation())));
+
+        assertThat(LostReplicaFinder.byFormerName(exchanged, new TopicPartition("orders", 0)))
+                .containsExactly(IN_SYNC);
+        assertThat(LostReplicaFinder.byFormerName(exchanged, new TopicPartition("order", 0)))
+                .isEmpty();
     }
 }
