@@ -18,7 +18,10 @@ import java.util.function.Predicate;
  * member knows its position only by the name, so it would skip records of the new topic, and commit that offset. A
  * removed member drops its positions, joins again, and continues at the committed offsets.
  *
- * <p>A deletion alone removes no member, because commits fail while the name is unknown.
+ * <p>A running coordinator removes no member for a deletion alone, because commits fail while the name is unknown. Two
+ * cases remove members without need, at the cost of a rebalance. A new coordinator has only a hash, so it removes all
+ * readers if any of their topics was deleted since the generation was stored. And a topic that was assigned before the
+ * coordinator knew of its creation counts as replaced.
  *
  * <p>Owned by: the event loop of the group's coordinator.
  */
