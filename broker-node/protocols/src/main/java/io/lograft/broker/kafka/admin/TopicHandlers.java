@@ -117,7 +117,7 @@ public final class TopicHandlers {
                         "partitions " + replicas.keySet() + " are assigned; they are numbered from 0 without a gap"));
     }
 
-    /** Reports a reserved name as Kafka reports a topic that is marked for deletion. Kafka Streams then keeps trying. */
+    /** Reports a reserved name like a Kafka topic that is marked for deletion, so that Kafka Streams keeps trying. */
     private static MetadataCommandReply asKafkaReply(CreatableTopic topic, MetadataCommandReply reply) {
         return TopicPolicyGuard.isReservation(reply, topic.name())
                 ? MetadataCommandReply.refused(ErrorCode.TOPIC_ALREADY_EXISTS, reply.message())
