@@ -101,7 +101,7 @@ public final class RemoteLogStateMachine {
             overdueObjects.configure(tick.log().cleanup());
             RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits, overdueObjects.expiredBelow());
             OptionalLong awaitedStart = policy.startAwaitingStore();
-            restoreHold.observe(awaitedStart, pointer.extent(), nowMs);
+            restoreHold.observe(awaitedStart, tick, nowMs);
             requestUploadBelow(Math.min(awaitedStart.orElse(0), tick.log().stableOffset()));
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
@@ -244,9 +244,7 @@ public final class RemoteLogStateMachine {
             abandon();
             return Optional.empty();
         }
-        OptionalLong start = hasFailed && !restoreHold.delaysStart(policy.tick().log())
-                ? policy.startBeyondAllObjects()
-                : OptionalLong.empty();
+        OptionalLong start = hasFailed ? restoreHold.startWithoutStore(policy, nowMs) : OptionalLong.empty();
         hasFailed = false;
         if (start.isPresent()) {
             return Optional.of(dropAllObjects(RemoteExtent.emptyAt(start.getAsLong())));
@@ -447,7 +445,10 @@ public final class RemoteLogStateMachine {
 
     private void onResult(RemoteLogEffect effect, RemoteLogEvent result, long nowMs) {
         switch (result) {
-            case RemoteLogEvent.ManifestLoaded loaded -> manifest = Optional.of(loaded.manifest());
+            case RemoteLogEvent.ManifestLoaded loaded -> {
+                manifest = Optional.of(loaded.manifest());
+                restoreHold.storeSucceeded();
+            }
             case RemoteLogEvent.PageLoaded loaded -> {
                 RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
                 collector.unfolded(entries().getFirst(), loaded.objects());
@@ -465,11 +466,14 @@ public final class RemoteLogStateMachine {
                 phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0);
                 searchBackoff.succeeded();
             }
-            case RemoteLogEvent.Uploaded uploaded ->
+            case RemoteLogEvent.Uploaded uploaded -> {
                 ((Building) phase).builder().append(uploaded.object(), uploaded.epochs());
+                restoreHold.storeSucceeded();
+            }
             case RemoteLogEvent.Succeeded done -> {
                 if (phase instanceof Storing storing && effect instanceof RemoteLogEffect.StoreManifest) {
                     phase = new Committing(storing.pointer(), storing.manifest());
+                    restoreHold.storeSucceeded();
                 } else if (effect instanceof RemoteLogEffect.Delete deletion) {
                     collector.deleted(deletion.keys());
                 }
@@ -505,6 +509,9 @@ public final class RemoteLogStateMachine {
         }
         backoff.failed(nowMs);
         hasFailed = !(effect instanceof RemoteLogEffect.Commit);
+        if (hasFailed) {
+            restoreHold.storeFailed(nowMs);
+        }
         if (effect instanceof RemoteLogEffect.Upload) {
             abandon();
         }

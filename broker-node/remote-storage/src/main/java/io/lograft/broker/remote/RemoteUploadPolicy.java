@@ -141,11 +141,19 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
 
     /** A later start, if retention takes all that is uploaded. The pointer tells that without the manifest. */
     OptionalLong startBeyondAllObjects() {
+        return ifBeyondAllObjects(retainedFrom(allAsOne(), extent().endOffset(), log().heldFrom()));
+    }
+
+    /** The same for {@code retention.bytes} alone, whatever the readers of a restored topic have not read. */
+    OptionalLong startBeyondAllObjectsBySize() {
+        return ifBeyondAllObjects(surplusBelow(allAsOne(), extent().endOffset(), log().heldFrom()));
+    }
+
+    private OptionalLong ifBeyondAllObjects(long start) {
         RemoteExtent all = extent();
         if (all.isBackup() || wantsBackup()) {
             return OptionalLong.empty();
         }
-        long start = retainedFrom(allAsOne(), all.endOffset(), log().heldFrom());
         boolean isBeyond =
                 all.hasRecords() ? start >= all.endOffset() : start > Math.max(all.endOffset(), log().startOffset());
         return isBeyond ? OptionalLong.of(start) : OptionalLong.empty();
@@ -169,9 +177,22 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(tick.wallMs()) : OptionalLong.empty();
         long limit = Math.min(
                 log().highWatermark(), Math.min(heldFrom, log().restorePoint().unreadFrom()));
-        return Math.max(
+        long start = Math.max(
                 RetentionPolicy.logStart(wholeLog(objects, end), log().cleanup().retention(), limit, wallMs),
                 Math.min(overdueBelow, limit));
+        // Without uploads, nothing else limits the local log, so its size ranks above unread records.
+        long surplus = copies() ? 0 : surplusBelow(objects, end, heldFrom);
+        return surplus > end ? Math.max(start, surplus) : start;
+    }
+
+    private long surplusBelow(List<SegmentRetentionInfo> objects, long end, long heldFrom) {
+        return log().cleanup().expiresRecords()
+                ? RetentionPolicy.logStart(
+                        wholeLog(objects, end),
+                        log().cleanup().retention(),
+                        Math.min(log().highWatermark(), heldFrom),
+                        OptionalLong.empty())
+                : 0;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.lograft.broker.remote;
 
+import java.util.stream.LongStream;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.metadata.command.RemoteExtent;
@@ -8,7 +10,8 @@ import java.util.OptionalLong;
 /**
  * Decides how a partition's deleted records stay in remote storage for a restore point. Records are uploaded before the
  * start passes them. They are then held until a point is saved that began after their deletion. Both waits together take
- * at most {@code remote.restore.hold.ms}. Owned by: its {@link RemoteLogStateMachine}.
+ * {@code remote.restore.hold.ms}, counted from the deletion that began to wait. {@code retention.bytes} stops waiting
+ * much sooner if the store fails. Owned by: its {@link RemoteLogStateMachine}.
  */
 final class RestoreHoldPolicy {
     /** A manifest has about this many times of deletions at most. */
@@ -19,14 +22,38 @@ final class RestoreHoldPolicy {
 
     private long awaitedSinceMs;
     private long waitedMs;
+    private long failingSinceMs = Long.MAX_VALUE;
 
-    /** Notes at each tick whether a deletion wants a start at or beyond the end of the uploads. */
-    void observe(OptionalLong wantedStart, RemoteExtent extent, long nowMs) {
-        if (wantedStart.isEmpty() || awaitedStart <= extent.startOffset()) {
+    /**
+     * Notes at each tick whether a deletion wants a start at or beyond the end of the uploads. The wait of a request
+     * that has timed out goes on until its records are uploaded, so that a repeated request reaches the bound.
+     */
+    void observe(OptionalLong wantedStart, RemoteLogEvent.Tick tick, long nowMs) {
+        RemoteExtent extent = tick.pointer().extent();
+        long reached = wantedStart.isEmpty() ? extent.endOffset() : extent.startOffset();
+        if (awaitedStart <= reached || tick.log().restoreHoldMs() == 0) {
             awaitedStart = wantedStart.orElse(0);
             awaitedSinceMs = nowMs;
         }
-        waitedMs = nowMs - awaitedSinceMs;
+        waitedMs = wantedStart.isEmpty() ? 0 : nowMs - awaitedSinceMs;
+    }
+
+    void storeFailed(long nowMs) {
+        failingSinceMs = Math.min(failingSinceMs, nowMs);
+    }
+
+    void storeSucceeded() {
+        failingSinceMs = Long.MAX_VALUE;
+    }
+
+    /** Returns the start to commit without the store after a failed step, if retention takes all that is uploaded. */
+    OptionalLong startWithoutStore(RemoteUploadPolicy policy, long nowMs) {
+        OptionalLong expired =
+                delaysStart(policy.tick().log()) ? OptionalLong.empty() : policy.startBeyondAllObjects();
+        OptionalLong surplus = failingSinceMs <= nowMs - RestoreHoldConfig.SIZE_WAIT_MS
+                ? policy.startBeyondAllObjectsBySize()
+                : OptionalLong.empty();
+        return LongStream.concat(expired.stream(), surplus.stream()).max();
     }
 
     /** Returns true if the start must not pass records that remote storage would then lack. */

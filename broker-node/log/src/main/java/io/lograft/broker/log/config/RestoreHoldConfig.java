@@ -13,6 +13,9 @@ import java.util.Map;
 public record RestoreHoldConfig(long holdMs, long unreadUntilMs) {
     public static final RestoreHoldConfig NONE = new RestoreHoldConfig(0, 0);
 
+    /** How long {@code retention.bytes} waits for uploads that are stuck. It protects the disk, so this is short. */
+    public static final long SIZE_WAIT_MS = 60_000;
+
     /** How long readers get after a restore. A nightly job has run by then. */
     private static final long UNREAD_MS = Duration.ofDays(1).toMillis();
 

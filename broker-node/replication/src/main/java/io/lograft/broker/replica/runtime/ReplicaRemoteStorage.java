@@ -59,6 +59,10 @@ public final class ReplicaRemoteStorage {
     private final PartitionFlushScheduler flushes;
     private final RetentionEnforcer retention;
     private final List<WaitingDeletion> deletions = new ArrayList<>(0);
+
+    /** It outlasts a request that times out, so that a repeated one reaches the end of the hold. */
+    private final UploadWait deletionWait = new UploadWait();
+
     private volatile RemoteLogConfigAndRange spec = RemoteLogConfigAndRange.NONE;
     private volatile OffsetGaps gaps = OffsetGaps.NONE;
     private CleanupConfig cleanup;
@@ -264,17 +268,11 @@ public final class ReplicaRemoteStorage {
     }
 
     private void tryComplete(WaitingDeletion deletion, long nowMs) {
-        PartitionLog log = partition.log();
-        if (!replica.isLeader() || !awaitsStore(deletion.beforeOffset())) {
+        if (!replica.isLeader() || !awaitsStore(deletion.beforeOffset(), nowMs)) {
             requests.delete(
                     deletion.beforeOffset(),
                     Math.max(0, deletion.deadlineMs() - nowMs),
-                    done -> deletion.callback()
-                            .accept(new ReplicaEffect.CompleteDeletion(
-                                    done.requestId(),
-                                    done.code(),
-                                    done.message(),
-                                    done.code() == ErrorCode.NONE ? log.firstOffset() : -1)));
+                    done -> deletedLocally(deletion, done));
         } else if (nowMs >= deletion.deadlineMs()) {
             deletion.callback()
                     .accept(PendingProduceAndDeleteTracker.refusedDeletion(
@@ -288,10 +286,42 @@ public final class ReplicaRemoteStorage {
         }
     }
 
-    /** A tiered log waits for its new start. A compacted log waits until a restore point can keep the records. */
-    private boolean awaitsStore(long beforeOffset) {
-        return beforeOffset > partition.log().firstOffset()
-                && (spec.isTiered(cleanup) || (spec.restoreHold().holdMs() > 0 && beforeOffset > spec.endOffset()));
+    private void deletedLocally(WaitingDeletion deletion, ReplicaEffect.CompleteDeletion done) {
+        boolean isDeleted = done.code() == ErrorCode.NONE;
+        if (isDeleted && !isStopped && awaitsBackupStart(deletion.beforeOffset())) {
+            deletions.add(deletion);
+        } else {
+            deletion.callback()
+                    .accept(new ReplicaEffect.CompleteDeletion(
+                            done.requestId(),
+                            done.code(),
+                            done.message(),
+                            isDeleted ? partition.log().firstOffset() : -1));
+        }
+    }
+
+    /**
+     * A tiered log waits for its new start. A compacted log waits until a restore point can keep the records, and after
+     * its own deletion for the start of its backup.
+     */
+    private boolean awaitsStore(long beforeOffset, long nowMs) {
+        long firstOffset = partition.log().firstOffset();
+        if (beforeOffset <= firstOffset) {
+            return awaitsBackupStart(beforeOffset);
+        }
+        long uploadedEnd = Math.max(spec.endOffset(), firstOffset);
+        long holdMs = spec.restoreHold().holdMs();
+        return spec.isTiered(cleanup)
+                || (beforeOffset > uploadedEnd
+                        && deletionWait.remainingMs(beforeOffset, uploadedEnd, holdMs, nowMs) > 0);
+    }
+
+    /** A restore point takes its start from the backup, so only that start lets the next point make a deletion final. */
+    private boolean awaitsBackupStart(long beforeOffset) {
+        return spec.restoreHold().holdMs() > 0
+                && spec.isBackup()
+                && spec.span().hasRecords()
+                && spec.span().startOffset() < beforeOffset;
     }
 
     void stop() {

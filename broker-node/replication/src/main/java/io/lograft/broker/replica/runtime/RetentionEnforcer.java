@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -37,10 +38,8 @@ final class RetentionEnforcer {
     /** Set by any thread. */
     volatile SavedPoint savedPoint = new SavedPoint(-1, RestorePointNeeds.ALL);
 
-    /** The expired records of a compacted log below this offset wait for their upload. It is 0 if none does. */
-    private long awaitedUploadEnd;
-
-    private long awaitedSinceMs;
+    private final UploadWait ageWait = new UploadWait();
+    private final UploadWait sizeWait = new UploadWait();
 
     RetentionEnforcer(ReplicaContext partition, CleanupConfig config, RetentionSchedule schedule) {
         this.partition = partition;
@@ -58,7 +57,8 @@ final class RetentionEnforcer {
     void reconfigure(CleanupConfig newer, RemoteLogConfigAndRange uploaded, int newLeaderEpoch) {
         if (newLeaderEpoch != leaderEpoch || localRetentionMs(newer, uploaded) != localRetentionMs(config, remote)) {
             leaderEpoch = newLeaderEpoch;
-            awaitedUploadEnd = 0;
+            ageWait.reset();
+            sizeWait.reset();
             overdue.reset();
             nextSearchMs = partition.loop().clock().nowMs();
         }
@@ -87,7 +87,7 @@ final class RetentionEnforcer {
     }
 
     long awaitedUploadEnd() {
-        return awaitedUploadEnd;
+        return Math.max(ageWait.awaitedEnd(), sizeWait.awaitedEnd());
     }
 
     /** Applies the retention policy, once in each interval. */
@@ -166,17 +166,14 @@ final class RetentionEnforcer {
     }
 
     private long releasedStart(PartitionLog log, long highWatermark, OptionalLong wallMs) {
-        // Retention by size protects the disk, so it does not wait for the readers of a restored topic.
-        long expired = onceUploaded(
-                log,
-                Math.max(
-                        logStart(
-                                log,
-                                config.retention(),
-                                Math.min(highWatermark, restorePoint().unreadFrom()),
-                                wallMs),
-                        RetentionPolicy.logStart(
-                                log.retained(), config.retention(), highWatermark, OptionalLong.empty())));
+        // Retention by size protects the disk, so it waits for no reader of a restored topic, and little for uploads.
+        long holdMs = remote.restoreHold().holdMs();
+        long old = logStart(
+                log, config.retention(), Math.min(highWatermark, restorePoint().unreadFrom()), wallMs);
+        long surplus = RetentionPolicy.logStart(log.retained(), config.retention(), highWatermark, OptionalLong.empty());
+        long expired = Math.max(
+                onceUploaded(log, old, ageWait, holdMs),
+                onceUploaded(log, surplus, sizeWait, Math.min(holdMs, RestoreHoldConfig.SIZE_WAIT_MS)));
         hold.expiredBelow(expired);
         long heldFrom = hold.heldFrom();
         if (expired <= Math.max(heldFrom, log.logStartOffset())) {
@@ -187,19 +184,15 @@ final class RetentionEnforcer {
     }
 
     /** Limits a compacted log's new start to the end of its backup, where a restore point can keep the records. */
-    private long onceUploaded(PartitionLog log, long expired) {
-        long holdMs = remote.restoreHold().holdMs();
+    private long onceUploaded(PartitionLog log, long expired, UploadWait wait, long limitMs) {
         long uploadedEnd = Math.max(remote.endOffset(), log.logStartOffset());
-        if (holdMs == 0 || expired <= uploadedEnd) {
-            awaitedUploadEnd = 0;
+        long nowMs = partition.loop().clock().nowMs();
+        long remainingMs = wait.remainingMs(expired, uploadedEnd, limitMs, nowMs);
+        if (remainingMs == 0) {
             return expired;
         }
-        long nowMs = partition.loop().clock().nowMs();
-        if (awaitedUploadEnd <= uploadedEnd) {
-            awaitedUploadEnd = expired;
-            awaitedSinceMs = nowMs;
-        }
-        return nowMs - awaitedSinceMs < holdMs ? uploadedEnd : expired;
+        nextCheckMs = nowMs + Math.min(nextCheckMs - nowMs, remainingMs);
+        return uploadedEnd;
     }
 
     private long logStart(PartitionLog log, RetentionConfig retention, long endOffset, OptionalLong wallMs) {
