@@ -18,7 +18,8 @@ import java.util.TreeMap;
  * @param queues the start offsets of the queues, and how far each queue has redelivered its dead letters
  * @param ends the offset up to which each partition is known to be uploaded. Partitions without records or without
  *     uploads are left out
- * @param starts where each partition started before the offsets were read. Those that started at 0 are left out
+ * @param starts where each partition started before the offsets were read. It is unknown before metadata version 8,
+ *     and may be for a partition without an upload by then
  */
 public record RestorePoint(
         List<BackedUpGroupOffset> groups,

@@ -277,8 +277,12 @@ public final class RestorePointBuilder {
     private SortedMap<PartitionId, Long> starts() {
         SortedMap<PartitionId, Long> starts = new TreeMap<>();
         if (firstImage.supports(Feature.RESTORE_HOLDS)) {
+            // A partition whose first upload came later has a known start only if that is still 0.
+            ends.keySet().stream()
+                    .filter(id -> image.remote().log(id).extent().startOffset() == 0)
+                    .forEach(id -> starts.put(id, 0L));
             firstImage.remote().logs().stream()
-                    .filter(log -> log.extent().startOffset() > 0)
+                    .filter(log -> log.extent().endOffset() > 0)
                     .forEach(log -> starts.put(log.id(), log.extent().startOffset()));
         }
         return starts;

@@ -40,7 +40,7 @@ final class RestorePointNeedsFinder {
         return Optional.of(new Announcement(
                         point.starts().getOrDefault(id, 0L),
                         knowsReaders ? unreadFrom.getOrDefault(id, Long.MAX_VALUE) : 0))
-                .filter(needs -> needs.startOffset() > 0 || needs.unreadFrom() > 0);
+                .filter(needs -> needs.startOffset() > 0 || resumedMs > 0);
     }
 
     /** A redrive opens the records that its letters name, and those may be anywhere in the queue's topics. */

@@ -3,7 +3,6 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -43,15 +42,10 @@ final class SkippedRecordReport {
     List<String> ofPoint(RestorePoint point) {
         List<String> notes = ofReaders(point.groups(), point.queues());
         SortedMap<TopicId, Long> counts = new TreeMap<>();
-        if (saved.supports(Feature.RESTORE_HOLDS)) {
-            ends.forEach((id, end) -> counts.merge(
-                    id.topic(),
-                    gapsOf(id)
-                            .countBetween(
-                                    point.starts().getOrDefault(id, 0L),
-                                    Math.min(end, extentOf(id).startOffset())),
-                    Long::sum));
-        }
+        point.starts().forEach((id, start) -> {
+            long lostBelow = Math.min(ends.getOrDefault(id, 0L), extentOf(id).startOffset());
+            counts.merge(id.topic(), gapsOf(id).countBetween(start, lostBelow), Long::sum);
+        });
         counts.values().removeIf(count -> count == 0);
         counts.forEach((topic, count) -> notes.add(nameOf(topic) + " lacks the first " + Amount.of(count, "record")
                 + " that it had at the restore point"));
