@@ -54,6 +54,21 @@ final class OverdueObjectTest {
         assertThat(broker.readFrom(51)).isEqualTo(TieredBroker.range(51, 100));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anObjectIsTrimmedOnceTheHoldForARestorePointEnds(boolean compacts) {
+        uploadBacklog(compacts);
+        broker.alter("remote.restore.hold.ms=3600000");
+        broker.clockAheadMs = 150 * DAY_MS;
+        broker.assertSwept();
+        assertThat(broker.pointer().extent().startOffset()).isEqualTo(51);
+        assertThat(bucket()).contains("<day 0>");
+
+        broker.clockAheadMs += 3_600_000;
+        broker.assertSwept();
+        assertThat(bucket()).doesNotContain("<day 0>", "<day 50>").contains("<day 51>");
+    }
+
     @Test
     void anUnreadableObjectStopsNoUploadsAndIsTriedAgain() {
         uploadBacklog(false);

@@ -98,6 +98,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
@@ -573,6 +574,7 @@ public final class TieredBroker implements Clock {
         replica().storage().checkpointed(await(replica().storage().state()));
         settle();
         PartitionLog log = log();
+        log.peerCompaction().answered(Map.of(), wallMs());
         Compaction.Host host = new Compaction.Host() {
             @Override
             public boolean throttle(long bytes) {

@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.remote.format.RestorePoint;
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -323,6 +325,130 @@ final class RestoreHoldTest {
         assertThat(start()).isZero();
         broker().pass(45_000);
         assertThat(start()).isEqualTo(30);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1000, -1", "false, -1, 1", "true, 1000, -1", "true, -1, 1"})
+    void withoutTheHoldALowerRetentionMakesRoomAtOnceWhileTheStoreFails(boolean compacts, long ms, long bytes) {
+        writeWhileTheStoreFails(compacts);
+        broker().alter("remote.restore.hold.ms=0");
+        broker().cleanUpBy(expiring(compacts, ms, bytes));
+        broker().pass(20_000);
+
+        assertThat(broker().log().logStartOffset()).isGreaterThan(60);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void retentionBySizeWaitsOnlyAMinuteForAStoreThatFails(boolean compacts, boolean isRestored) {
+        if (isRestored) {
+            broker().write(30);
+            takePointAt(0);
+            restore();
+        }
+        long uploadedEnd = writeWhileTheStoreFails(compacts);
+        broker().cleanUpBy(expiring(compacts, -1, 1));
+        broker().pass(40_000);
+        assertThat(start()).isLessThanOrEqualTo(uploadedEnd);
+
+        broker().pass(40_000);
+        assertThat(broker().log().logStartOffset()).isGreaterThan(uploadedEnd + 30);
+    }
+
+    @Test
+    void inALongOutageRetentionBySizeDoesNotWaitAgain() {
+        writeWhileTheStoreFails(false);
+        broker().pass(70_000);
+        broker().cleanUpBy(expiring(false, -1, 1));
+        for (int round = 0; round < 2; round++) {
+            broker().write(60);
+            broker().pass(20_000);
+            assertThat(broker().log().logStartOffset()).isGreaterThan(broker().log().logEndOffset() - 30);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeletionBehindAStuckUploadSucceedsWhenItIsRepeatedAfterTheHold(boolean compacts) {
+        writeWhileTheStoreFails(compacts);
+        broker().store.refuses = call -> call.startsWith("put ") && call.endsWith(RemoteObjectKeys.OBJECT);
+        assertThat(broker().deleteRecords(80).code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+
+        broker().pass(HOLD_MS);
+        // The first request may end before the pause between two uploads does.
+        broker().deleteRecords(80);
+        purge(80);
+    }
+
+    /** Returns the end of the uploads. */
+    private long writeWhileTheStoreFails(boolean compacts) {
+        broker().cleanUpBy(expiring(compacts, -1, -1));
+        broker().write(30);
+        takePointAt(0);
+        broker().store.refuses = call -> true;
+        broker().write(60);
+        return broker().pointer().extent().endOffset();
+    }
+
+    @Test
+    void unreadRecordsDoNotLetATierGrowWhoseUploadsArePaused() {
+        broker().write(30);
+        takePointAt(0);
+        restore(expiring(false, -1, 2_000));
+        broker().alter("remote.log.copy.disable=true");
+        broker().pass(5_000);
+        assertThat(start()).isZero();
+
+        broker().write(60);
+        broker().pass(5_000);
+        assertThat(start()).isGreaterThan(broker().log().logEndOffset() - 50);
+    }
+
+    @Test
+    void aRestoredTopicKeepsTheRecordsOfAGroupThatIsRewoundToZero() {
+        broker().write(30);
+        takePointAt(30);
+        restore();
+        takePointAt(broker().log().logEndOffset());
+        takePointAt(0);
+        broker().cleanUpBy(expiring(false, 1_000, -1));
+        broker().pass(10_000);
+
+        assertThat(start()).isZero();
+    }
+
+    @Test
+    void aPointWithoutThePartitionsStartReportsNoLostRecords() {
+        broker().write(30);
+        purge(20);
+        takePointAt(30);
+        takePointAt(30);
+        RestoreRig.save(
+                broker(), new RestorePoint(List.of(), List.of(), new TreeMap<>(Map.of(ORDERS, 30L)), new TreeMap<>()));
+
+        assertThat(restore()).isEmpty();
+    }
+
+    @Test
+    void aCompactedTopicConfirmsADeletionOnlyOnceTheNextPointWouldMakeItFinal() {
+        broker().cleanUpBy(expiring(true, -1, -1));
+        broker().write(30);
+        takePointAt(0);
+        purge(20);
+
+        assertThat(broker().pointer().extent().startOffset()).isEqualTo(20);
+    }
+
+    @Test
+    void theNextPointReleasesHeldPages() {
+        takePointAt(0);
+        broker().write(200);
+        purge(200);
+        assertThat(broker().manifest().held().entries()).anyMatch(RemoteObject::isPage);
+        takePointAt(200);
+
+        assertThat(broker().manifest().referencedEntries()).isEmpty();
+        broker().assertSwept();
     }
 
     @Test
