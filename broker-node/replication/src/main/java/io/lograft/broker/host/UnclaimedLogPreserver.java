@@ -86,18 +86,11 @@ public final class UnclaimedLogPreserver {
      */
     public static void keep(LockedLogDirectory storage, RecoveredLogs found, ClusterImage image, BrokerId self)
             throws IOException {
-        String place = "unclaimed/" + image.index();
+        keepUnclaimed(storage, image, self);
+        String place = placeOf(image);
+        Set<String> unclaimed = unclaimedIn(storage, image, self);
         Set<TopicPartition> damaged = new TreeSet<>(found.damaged());
-        for (Map.Entry<String, PartitionId> log : logsIn(storage.directory()).entrySet()) {
-            boolean isClaimed = image.hostedPartition(log.getValue())
-                    .flatMap(partition -> partition.replica(self))
-                    .filter(replica -> replica.directory().equals(storage.directoryId()))
-                    .isPresent();
-            if (!isClaimed) {
-                link(storage, log.getKey(), place, log.getKey(), "is not in the restored metadata");
-                damaged.removeIf(name -> name.toString().equals(log.getKey()));
-            }
-        }
+        damaged.removeIf(name -> unclaimed.contains(name.toString()));
         // The election after a restore may choose a replica that has fewer records than a damaged one.
         for (TopicPartition name : damaged) {
             String keptName =
@@ -108,6 +101,31 @@ public final class UnclaimedLogPreserver {
                 new DamagedLogQuarantine(storage.directory().store()).list().keySet()) {
             link(storage, name, place, name, IS_DAMAGED);
         }
+    }
+
+    /**
+     * Hard-links only the unclaimed logs, for a later start while deletions are paused. The pause itself keeps the logs
+     * that are set aside, and links would keep their disk space after it.
+     */
+    public static void keepUnclaimed(LockedLogDirectory storage, ClusterImage image, BrokerId self) throws IOException {
+        for (String name : unclaimedIn(storage, image, self)) {
+            link(storage, name, placeOf(image), name, "is not in the restored metadata");
+        }
+    }
+
+    private static String placeOf(ClusterImage image) {
+        return "unclaimed/" + image.index();
+    }
+
+    private static Set<String> unclaimedIn(LockedLogDirectory storage, ClusterImage image, BrokerId self)
+            throws IOException {
+        Map<String, PartitionId> logs = logsIn(storage.directory());
+        logs.values()
+                .removeIf(id -> image.hostedPartition(id)
+                        .flatMap(partition -> partition.replica(self))
+                        .filter(replica -> replica.directory().equals(storage.directoryId()))
+                        .isPresent());
+        return logs.keySet();
     }
 
     /**

@@ -73,6 +73,19 @@ final class UnclaimedLogPreserverTest {
     }
 
     @Test
+    void aLaterStartDoesNotKeepAReplicaThatHasMovedAway() throws IOException {
+        try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
+            createLog(storage);
+            storage.directory().setAside(ORDERS, TOPIC, DamagedLogQuarantine.Reason.REMOVED);
+            createLog(storage);
+
+            UnclaimedLogPreserver.keepUnclaimed(storage, image, HostFixture.SELF);
+        }
+
+        assertThat(files.list(place)).containsExactly("orders-0");
+    }
+
+    @Test
     void aDamagedLogIsKeptEvenIfItIsClaimed() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);

@@ -178,8 +178,10 @@ final class BrokerStartup implements MetadataImageListener {
                     boolean wasNeverUnfenced = image.broker(self)
                             .filter(own -> own.lastUnfencedEpoch() >= 0)
                             .isEmpty();
-                    if (hasLostData || wasNeverUnfenced || image.areDeletionsPaused()) {
+                    if (hasLostData || wasNeverUnfenced) {
                         UnclaimedLogPreserver.keep(storage, result.get(storage.directoryId()), image, self);
+                    } else if (image.areDeletionsPaused()) {
+                        UnclaimedLogPreserver.keepUnclaimed(storage, image, self);
                     }
                     if (!hasLostData) {
                         storage.record(session.clusterId(), epoch);
