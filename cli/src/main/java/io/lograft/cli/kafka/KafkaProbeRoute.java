@@ -69,7 +69,6 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
     public static KafkaProbeRoute connect(ClusterProbe probe, int brokerId, String address, Optional<Path> security) {
         String host = Utils.getHost(address);
         int port = Utils.getPort(address);
-        checkOpen(host, port);
         KafkaProbeRoute route;
         try {
             route = new KafkaProbeRoute(
@@ -86,8 +85,10 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
         }
     }
 
-    /** Kafka's client does not tell why it cannot connect. */
-    private static void checkOpen(String host, int port) {
+    /** Throws if nothing accepts a connection at the address. Call it first, as Kafka's client does not tell why. */
+    public static void checkOpen(String address) {
+        String host = Utils.getHost(address);
+        int port = Utils.getPort(address);
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
         } catch (UnknownHostException unknown) {

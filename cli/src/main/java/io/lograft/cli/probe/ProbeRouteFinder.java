@@ -15,12 +15,16 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Connects to the listeners of all brokers, and decides which of them must work from this machine. */
 final class ProbeRouteFinder implements AutoCloseable {
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)(localhost|127\\.[0-9.]+|\\[(::|0:0:0:0:0:0:0:)1]):[0-9]+");
+
     /** {@code httpAddresses} has the addresses that the user gave, by broker id. */
     record Settings(Set<ProbeListener> listeners, Map<Integer, String> httpAddresses, Optional<Path> security) {}
 
@@ -28,6 +32,7 @@ final class ProbeRouteFinder implements AutoCloseable {
      * The outcome of connecting to one listener of one broker. It has either a route or an error.
      *
      * @param number counts a broker's listeners for Kafka's clients; 0 for the others
+     * @param isUnreachable true if the address does not lead to this Kafka listener from this machine
      */
     record Found(
             ProbeListener listener,
@@ -35,7 +40,8 @@ final class ProbeRouteFinder implements AutoCloseable {
             int brokerId,
             Optional<String> address,
             Optional<ClusterProbe.Route> route,
-            Optional<String> error) {}
+            Optional<String> error,
+            boolean isUnreachable) {}
 
     private final ClusterProbe probe;
     private final Settings settings;
@@ -68,26 +74,49 @@ final class ProbeRouteFinder implements AutoCloseable {
         List<Found> forOthers = ofOtherNetworks(found);
         if (!forOthers.isEmpty()) {
             notes.add("not probed, as no broker answers there from this machine: Kafka's listeners at "
-                    + forOthers.stream().flatMap(row -> row.address().stream()).collect(Collectors.joining(", ")));
+                    + forOthers.stream()
+                            .map(row -> row.address().orElseThrow() + " ("
+                                    + row.error().orElseThrow() + ")")
+                            .collect(Collectors.joining(", ")));
         }
         return found.stream().filter(row -> !forOthers.contains(row)).toList();
     }
 
     /**
      * Returns the rows of those Kafka listeners that are meant for another network. Brokers have a listener for each
-     * network, so one that no broker serves from here is no failure, as long as another one is served.
+     * network, so one that is unreachable on all brokers is no failure, as long as another one is served.
      */
     static List<Found> ofOtherNetworks(List<Found> found) {
         List<Found> kafka = found.stream()
                 .filter(row -> row.listener() == ProbeListener.KAFKA)
                 .toList();
-        Set<Integer> served = kafka.stream()
-                .filter(row -> row.error().isEmpty())
+        boolean isAnyServed = kafka.stream().anyMatch(row -> row.error().isEmpty());
+        Set<Integer> reachable = kafka.stream()
+                .filter(row -> !row.isUnreachable())
                 .map(Found::number)
                 .collect(Collectors.toSet());
         return kafka.stream()
-                .filter(row -> !served.isEmpty() && !served.contains(row.number()))
+                .filter(row -> isAnyServed && !reachable.contains(row.number()))
                 .toList();
+    }
+
+    /**
+     * Returns true if a listener's answer shows that the address is meant for another machine. Inside a container, the
+     * host's {@code localhost:9092} leads to the container's own listener.
+     */
+    static boolean isLoopbackOfOtherMachine(String address, ErrorCode answer) {
+        return isLoopback(address) && (answer == ErrorCode.UNKNOWN_BROKER || answer == ErrorCode.CLUSTER_ID_MISMATCH);
+    }
+
+    /** Returns true if the broker's own address for its HTTP listener may lead elsewhere from this machine. */
+    static boolean isHttpAddressUnknown(ClusterProbe.Entry entry) {
+        return entry.restAddress()
+                .filter(rest -> entry.isExternal() || (isLoopback(rest) && !isLoopback(entry.address())))
+                .isPresent();
+    }
+
+    private static boolean isLoopback(String address) {
+        return LOOPBACK.matcher(address).matches();
     }
 
     List<String> notes() {
@@ -125,14 +154,14 @@ final class ProbeRouteFinder implements AutoCloseable {
                 .toList();
     }
 
-    /** No setting tells a broker at which address clients outside its network reach its HTTP listener. */
+    /** No setting tells a broker at which address clients outside its network or machine reach its HTTP listener. */
     private Optional<String> ownHttpAddress(int brokerId, ClusterProbe.Entry entry) {
-        if (!entry.isExternal() || entry.restAddress().isEmpty()) {
+        if (!isHttpAddressUnknown(entry)) {
             return entry.restAddress();
         }
         if (settings.listeners().contains(ProbeListener.HTTP)) {
-            notes.add("not probed, as its address outside the brokers' network is unknown: the HTTP listener of broker "
-                    + brokerId + "; name it with --probe-http " + brokerId + "@HOST:PORT");
+            notes.add("not probed, as its address from this machine is unknown: the HTTP listener of broker " + brokerId
+                    + "; name it with --probe-http " + brokerId + "@HOST:PORT");
         }
         return Optional.empty();
     }
@@ -143,7 +172,10 @@ final class ProbeRouteFinder implements AutoCloseable {
 
     private Found overKafka(ClusterProbe.Broker broker, int number) {
         String address = broker.kafkaAddresses().get(number);
+        boolean isOpen = false;
         try {
+            KafkaProbeRoute.checkOpen(address);
+            isOpen = true;
             KafkaProbeRoute route = KafkaProbeRoute.connect(probe, broker.id(), address, settings.security());
             kafkaConnections.add(route);
             return new Found(
@@ -152,7 +184,8 @@ final class ProbeRouteFinder implements AutoCloseable {
                     broker.id(),
                     Optional.of(address),
                     Optional.of(route),
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
         } catch (LograftException failed) {
             String advice = failed.code() == ErrorCode.UNAUTHENTICATED
                     ? "; the probe signs in as the security directory's client.properties says"
@@ -163,16 +196,17 @@ final class ProbeRouteFinder implements AutoCloseable {
                     broker.id(),
                     Optional.of(address),
                     Optional.empty(),
-                    Optional.of(failed.getMessage() + advice));
+                    Optional.of(failed.getMessage() + advice),
+                    !isOpen || isLoopbackOfOtherMachine(address, failed.code()));
         }
     }
 
     private static Found reached(ProbeListener listener, int brokerId, String address, ClusterProbe.Route route) {
-        return new Found(listener, 0, brokerId, Optional.of(address), Optional.of(route), Optional.empty());
+        return new Found(listener, 0, brokerId, Optional.of(address), Optional.of(route), Optional.empty(), false);
     }
 
     private static Found unreached(ProbeListener listener, int brokerId, String error) {
-        return new Found(listener, 0, brokerId, Optional.empty(), Optional.empty(), Optional.of(error));
+        return new Found(listener, 0, brokerId, Optional.empty(), Optional.empty(), Optional.of(error), false);
     }
 
     @Override

@@ -64,6 +64,33 @@ final class ProbeRunnerTest {
                 .isEmpty();
     }
 
+    @Test
+    void aKafkaListenerThatAnswersWronglyIsAFailure() {
+        assertThat(ProbeRouteFinder.ofOtherNetworks(List.of(
+                        reached(ProbeListener.KAFKA, 0, 1),
+                        kafkaFailed(1, 1, "wrong certificate", false),
+                        kafkaDown(1, 2))))
+                .isEmpty();
+    }
+
+    @Test
+    void onlyALoopbackAddressMayLeadToAnotherListener() {
+        assertThat(ProbeRouteFinder.isLoopbackOfOtherMachine("localhost:9092", ErrorCode.UNKNOWN_BROKER))
+                .isTrue();
+        assertThat(ProbeRouteFinder.isLoopbackOfOtherMachine("localhost:9092", ErrorCode.UNAUTHENTICATED))
+                .isFalse();
+        assertThat(ProbeRouteFinder.isLoopbackOfOtherMachine("host:9092", ErrorCode.UNKNOWN_BROKER))
+                .isFalse();
+    }
+
+    @Test
+    void anHttpListenerOnLoopbackIsProbedOnlyIfItsBrokerIsOnLoopbackToo() {
+        assertThat(List.of("127.0.0.1:7405", "localhost:7405", "[::1]:7405"))
+                .allMatch(rest -> isHttpAddressUnknown("host:7400", rest))
+                .noneMatch(rest -> isHttpAddressUnknown("localhost:7400", rest));
+        assertThat(isHttpAddressUnknown("host:7400", "host:7405")).isFalse();
+    }
+
     private static Found reached(ProbeListener listener, int number, int brokerId) {
         return new Found(
                 listener,
@@ -71,16 +98,28 @@ final class ProbeRunnerTest {
                 brokerId,
                 Optional.of("host:" + brokerId),
                 Optional.of(new FaultyRoute()),
-                Optional.empty());
+                Optional.empty(),
+                false);
+    }
+
+    private static boolean isHttpAddressUnknown(String advertised, String rest) {
+        FaultyRoute route = new FaultyRoute();
+        return ProbeRouteFinder.isHttpAddressUnknown(
+                new ClusterProbe.Entry(advertised, false, Optional.of(rest), route, route));
     }
 
     private static Found kafkaDown(int number, int brokerId) {
+        return kafkaFailed(number, brokerId, "down", true);
+    }
+
+    private static Found kafkaFailed(int number, int brokerId, String error, boolean isUnreachable) {
         return new Found(
                 ProbeListener.KAFKA,
                 number,
                 brokerId,
                 Optional.of("host:" + brokerId),
                 Optional.empty(),
-                Optional.of("down"));
+                Optional.of(error),
+                isUnreachable);
     }
 }
