@@ -298,7 +298,8 @@ final class IcebergTableWriterTask implements Runnable {
             return;
         }
         reportState(state, reason);
-        long pauseMs = Math.min(BACKOFF_MAX.toMillis(), 500L << Math.min(failureCount, 10));
+        int doublings = failureCount > startFailureCount ? failureCount - startFailureCount : failureCount;
+        long pauseMs = Math.min(BACKOFF_MAX.toMillis(), 500L << Math.min(doublings, 10));
         var unused = stop.await(pauseMs, TimeUnit.MILLISECONDS);
     }
 

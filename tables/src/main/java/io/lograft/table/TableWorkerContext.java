@@ -65,7 +65,7 @@ record TableWorkerContext(
                 catalogConfig,
                 new TableWorkerMemoryBudget(
                         Runtime.getRuntime().maxMemory(), job.topics().size()),
-                new TableWorkerStartPolicy(() -> new Deadline(job.startTimeout())),
+                new TableWorkerStartPolicy(() -> new Deadline(job.startTimeout()), job.isUntilEnd()),
                 line -> context.err().println("warning: " + TerminalEscaper.escapeLine(line)));
     }
 

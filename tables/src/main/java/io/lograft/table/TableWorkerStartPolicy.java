@@ -3,6 +3,7 @@ package io.lograft.table;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
+import io.lograft.client.LograftException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -11,13 +12,14 @@ import org.apache.iceberg.exceptions.NotAuthorizedException;
 
 /**
  * Decides what a failure means while a worker has not yet completed a round for any table. It waits for a bucket or a
- * catalog that is not there, but wrong credentials end it. Once the worker has started they do not, because then they
- * are most likely being renewed. Thread-safe.
+ * catalog that is not there, but wrong credentials or a missing ACL end it. Once the worker has started they do not,
+ * because then they are most likely being renewed. Thread-safe.
  */
 final class TableWorkerStartPolicy {
     private static final int CAUSES_MAX = 10;
 
     private final Supplier<Deadline> newDeadline;
+    private final boolean isJob;
 
     /** Null before the first failure. A worker may stand by for long before it gets a table. */
     private Deadline deadline;
@@ -25,8 +27,10 @@ final class TableWorkerStartPolicy {
     private boolean hasStarted;
     private Optional<CliFailure> fatal = Optional.empty();
 
-    TableWorkerStartPolicy(Supplier<Deadline> newDeadline) {
+    /** The deadline ends a service. A job gives up each table by itself afterwards, and finishes the others. */
+    TableWorkerStartPolicy(Supplier<Deadline> newDeadline, boolean isJob) {
         this.newDeadline = newDeadline;
+        this.isJob = isJob;
     }
 
     synchronized void roundSucceeded() {
@@ -40,11 +44,12 @@ final class TableWorkerStartPolicy {
         }
         deadline = Objects.requireNonNullElseGet(deadline, newDeadline);
         boolean isRefused = isRefusedSignIn(failure);
-        if (fatal.isEmpty() && (isRefused || deadline.isExpired())) {
+        boolean isOverdue = deadline.isExpired();
+        if (fatal.isEmpty() && (isRefused || isDenied(failure) || (isOverdue && !isJob))) {
             fatal = Optional.of(new CliFailure(
                     isRefused ? "UNAUTHENTICATED" : "TABLE_STOPPED", topic + ": " + TableFailureFormatter.of(failure)));
         }
-        return true;
+        return !isOverdue;
     }
 
     /** Returns why the worker must end, if it must. */
@@ -53,9 +58,18 @@ final class TableWorkerStartPolicy {
     }
 
     private static boolean isRefusedSignIn(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
+        return causesOf(failure)
                 .anyMatch(cause -> cause instanceof NotAuthorizedException
                         || (cause instanceof ObjectStoreException ofStore && ofStore.hasWrongCredentials()));
+    }
+
+    private static boolean isDenied(Throwable failure) {
+        return causesOf(failure)
+                .anyMatch(cause -> cause instanceof LograftException ofCluster
+                        && ofCluster.code().isDenial());
+    }
+
+    private static Stream<Throwable> causesOf(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 }

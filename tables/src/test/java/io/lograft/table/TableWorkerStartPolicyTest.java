@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.cli.Deadline;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -15,7 +17,7 @@ final class TableWorkerStartPolicyTest {
 
     private long nowNs;
     private final TableWorkerStartPolicy start =
-            new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs));
+            new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs), false);
 
     @Test
     void theTimeoutCountsFromTheFirstFailure() {
@@ -30,12 +32,31 @@ final class TableWorkerStartPolicyTest {
     }
 
     @Test
+    void afterTheTimeoutAJobCountsTheFailuresOfEachTable() {
+        TableWorkerStartPolicy job =
+                new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs), true);
+        assertThat(job.roundFailed("t", DOWN)).isTrue();
+
+        nowNs = 10;
+
+        assertThat(job.roundFailed("t", DOWN)).isFalse();
+        assertThat(job.fatalFailure()).isEmpty();
+    }
+
+    @Test
     void aWrongKeyEndsTheStartAtOnce() {
         ObjectStoreException refusal = ObjectStoreException.wrongCredentials("the secret key is wrong");
 
         start.roundFailed("t", new UncheckedIOException(new IOException(refusal.getMessage(), refusal)));
 
         assertThat(start.fatalFailure().orElseThrow()).hasMessage("t: the secret key is wrong");
+    }
+
+    @Test
+    void aMissingAclEndsTheStartAtOnce() {
+        start.roundFailed("t", new LograftException(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "may not read"));
+
+        assertThat(start.fatalFailure().orElseThrow()).hasMessageContaining("may not read");
     }
 
     @Test
