@@ -283,7 +283,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
                 });
                 notes.addAll(copied.notes());
                 copiedGroups = copied.groups();
-                phaseEndMs = nowMs + FOLLOW_DELETIONS_MS;
+                phaseEndMs = image.areDeletionsPaused() ? nowMs : nowMs + FOLLOW_DELETIONS_MS;
                 yield enterPhase(
                         undeleted(Map.of(), image).isEmpty() ? Phase.RECHECK_TOPICS : Phase.FOLLOW_DELETIONS, image);
             }
@@ -301,7 +301,8 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
             if (nowMs < phaseEndMs) {
                 return retryLater();
             }
-            notes.add("records that the source has deleted may still be here, in " + Amount.some(left));
+            notes.add("records that the source has deleted may still be here, in " + Amount.some(left)
+                    + (image.areDeletionsPaused() ? ", because deletions are paused" : ""));
         }
         return enterPhase(Phase.RECHECK_TOPICS, image);
     }

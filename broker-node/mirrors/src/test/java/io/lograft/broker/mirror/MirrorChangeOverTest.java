@@ -103,6 +103,21 @@ final class MirrorChangeOverTest {
     }
 
     @Test
+    void aPromotionDoesNotWaitForDeletionsThatArePaused() {
+        ModelChangeOver held = new ModelChangeOver(MetadataVersion.LATEST);
+        held.change(new MirrorChange.MoveHolds(
+                held.link("a").topic(), new TreeMap<>(Map.of(0, new MirrorHold(5, 5, List.of())))));
+        held.pauseDeletions();
+        Run run = held.promote().until(MirrorChangeOverEffect.ReadStarts.class::isInstance);
+        run.on(run.act());
+        held.start = 5;
+
+        assertThat(run.notes())
+                .containsExactly(
+                        "records that the source has deleted may still be here, in a-0, because deletions are paused");
+    }
+
+    @Test
     void aPromotionNamesTheGroupsWithAndWithoutTheSourcesOffsets() {
         model.copiedGroups = Set.of("billing");
         model.groups = Optional.of(new MirrorLocalOffsets(

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,6 +19,7 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -125,6 +127,15 @@ final class ModelChangeOver {
             until(any -> isOver());
             return ((MirrorChangeOverEffect.Fail) effect).cause();
         }
+    }
+
+    void pauseDeletions() {
+        metadata.submit(new MetadataCommand.AlterSettings(
+                        SettingsOwner.ALL_BROKERS,
+                        new TreeMap<>(Map.of("deletions.paused", "true")),
+                        new TreeSet<>(),
+                        false))
+                .join();
     }
 
     Run promote(String... topics) {
