@@ -34,13 +34,14 @@ final class RestoreHoldPolicy {
         return waitedMs < log.restoreHoldMs();
     }
 
-    /** Returns what the manifest still has to hold. */
+    /** Returns what the manifest still has to hold. While deletions are paused, only a newer point releases records. */
     HeldObjects stillHeld(RemoteManifestBuilder manifest, RemoteLogEvent.Tick tick) {
         LogSnapshotForUpload log = tick.log();
-        if (log.restoreHoldMs() == 0 || manifest.held().isEmpty()) {
+        boolean mayExpire = !log.cleanup().isPaused();
+        if ((mayExpire && log.restoreHoldMs() == 0) || manifest.held().isEmpty()) {
             return HeldObjects.NONE;
         }
-        long overdueMs = log.isClockSound() ? tick.wallMs() - log.restoreHoldMs() : Long.MIN_VALUE;
+        long overdueMs = mayExpire && log.isClockSound() ? tick.wallMs() - log.restoreHoldMs() : Long.MIN_VALUE;
         return manifest.held().released(log.restorePoint().startOffset(), overdueMs, manifest.startOffset());
     }
 

@@ -238,6 +238,22 @@ final class RestoreHoldTest {
         assertThat(readByStage()).isEqualTo(range(30, 60));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0", "120000"})
+    void whileDeletionsArePausedOnlyANewPointReleasesRecords(long holdMs) {
+        broker().write(30);
+        takePointAt(0);
+        purge(30);
+        broker().pauseDeletions();
+        broker().alter("remote.restore.hold.ms=" + holdMs);
+        broker().pass(HOLD_MS + 10_000);
+        assertThat(broker().manifest().held().firstOffset(30)).isZero();
+
+        broker().alter("remote.restore.hold.ms=" + HOLD_MS);
+        takePointAt(30);
+        assertThat(broker().manifest().held().isEmpty()).isTrue();
+    }
+
     @Test
     void aRestoreStartsAfterAHeldObjectThatIsMissing() {
         broker().write(30);
