@@ -115,6 +115,24 @@ public final class MirrorAdmin {
         return create(request(mirror).setValidateOnly(true));
     }
 
+    /**
+     * Creates a mirror with {@link NewMirror.Feature#REVERSE}, after you have deleted topics for it.
+     *
+     * @param sharedTopics those that had no record beyond {@link MirrorPlan.Topic#keptOffsets}. Any other deleted topic
+     *     may have held results, so that the groups that get no offsets from the source start again
+     */
+    public MirrorPlan createReversed(NewMirror mirror, Set<String> sharedTopics) {
+        return create(request(mirror).setReverse(true).addAllSharedTopics(sharedTopics));
+    }
+
+    /** Queries the source cluster, and returns what {@link #createReversed} would do. */
+    public MirrorPlan planReversed(NewMirror mirror, Set<String> sharedTopics) {
+        return create(request(mirror)
+                .setReverse(true)
+                .addAllSharedTopics(sharedTopics)
+                .setValidateOnly(true));
+    }
+
     private static CreateMirrorRequest.Builder request(NewMirror mirror) {
         return CreateMirrorRequest.newBuilder()
                 .setName(mirror.name())
@@ -159,7 +177,8 @@ public final class MirrorAdmin {
                                 offset.getTopic(),
                                 offset.getPartition(),
                                 offset.getOffset(),
-                                known(offset.hasRestartOffset() ? offset.getRestartOffset() : -1)))
+                                known(offset.hasRestartOffset() ? offset.getRestartOffset() : -1),
+                                offset.getSkippedCount()))
                         .toList(),
                 response.getRunningGroupsList());
     }

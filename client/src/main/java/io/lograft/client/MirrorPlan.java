@@ -27,9 +27,16 @@ public record MirrorPlan(
      *
      * @param restartOffset present if the topic has to be deleted, and the source has no offset in place of this one. Set
      *     the group to it once the mirror has recreated the topic
+     * @param skippedCount the deleted records that the group skips, including markers and aborted records
      */
     public record ReplacedOffset(
-            String group, boolean queue, String topic, int partition, long offset, OptionalLong restartOffset) {}
+            String group,
+            boolean queue,
+            String topic,
+            int partition,
+            long offset,
+            OptionalLong restartOffset,
+            long skippedCount) {}
 
     /**
      * A topic of the source.

@@ -120,7 +120,7 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorSubcommand {
                 notes.addAll(preparer.preview());
             } else {
                 preparer.prepare(context.messageStream());
-                created = mirrors.create(mirror);
+                created = mirrors.createReversed(mirror, preparer.sharedTopics());
                 notes.addAll(preparer.finish());
             }
             replaced = preparer.replacedOffsets();

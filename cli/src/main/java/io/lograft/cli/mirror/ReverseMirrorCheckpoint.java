@@ -18,8 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The checkpoint file that lets an interrupted {@code mirror create --reverse} be rerun. That command reverses the
@@ -38,8 +40,15 @@ record ReverseMirrorCheckpoint(
      *
      * @param ends the end offsets of the partitions that were saved
      * @param settings those that belong to this cluster, which a mirror does not copy
+     * @param isShared true if the other cluster has got all its records
      */
-    record Topic(String id, SortedMap<Integer, Long> ends, SortedMap<String, String> settings) {}
+    record Topic(String id, SortedMap<Integer, Long> ends, SortedMap<String, String> settings, boolean isShared) {}
+
+    Set<String> sharedTopics() {
+        return topics.keySet().stream()
+                .filter(name -> topics.get(name).isShared())
+                .collect(Collectors.toSet());
+    }
 
     /**
      * Returns whether the file of saved records has all of this partition's records beyond the offsets that both
@@ -56,12 +65,16 @@ record ReverseMirrorCheckpoint(
         return new ReverseMirrorCheckpoint(recordCount, topics, others);
     }
 
-    /** The keys are {@code records}, {@code offset.N}, {@code TOPIC/id}, {@code TOPIC/end/PARTITION} and {@code TOPIC/setting/KEY}. */
+    /**
+     * The keys are {@code records}, {@code offset.N}, {@code TOPIC/id}, {@code TOPIC/shared}, {@code TOPIC/end/PARTITION}
+     * and {@code TOPIC/setting/KEY}.
+     */
     void write(Path file) throws IOException {
         Properties all = new Properties();
         all.setProperty("records", Long.toString(recordCount));
         topics.forEach((name, topic) -> {
             all.setProperty(name + "/id", topic.id());
+            all.setProperty(name + "/shared", Boolean.toString(topic.isShared()));
             topic.ends().forEach((partition, end) -> all.setProperty(name + "/end/" + partition, end.toString()));
             topic.settings().forEach((key, value) -> all.setProperty(name + "/setting/" + key, value));
         });
@@ -70,7 +83,7 @@ record ReverseMirrorCheckpoint(
             all.setProperty(
                     "offset." + i,
                     one.queue() + " " + one.topic() + " " + one.partition() + " " + one.offset() + " "
-                            + one.restartOffset().orElse(-1) + " " + one.group());
+                            + one.restartOffset().orElse(-1) + " " + one.skippedCount() + " " + one.group());
         }
         Path tempFile = file.resolveSibling(file.getFileName() + ".part");
         try (FileChannel channel = create(tempFile);
@@ -97,7 +110,11 @@ record ReverseMirrorCheckpoint(
                 if (key.length == 3) {
                     Topic topic = topics.computeIfAbsent(
                             key[0],
-                            name -> new Topic(all.getProperty(name + "/id", ""), new TreeMap<>(), new TreeMap<>()));
+                            name -> new Topic(
+                                    all.getProperty(name + "/id", ""),
+                                    new TreeMap<>(),
+                                    new TreeMap<>(),
+                                    Boolean.parseBoolean(all.getProperty(name + "/shared"))));
                     if (key[1].equals("end")) {
                         topic.ends()
                                 .put(
@@ -121,18 +138,19 @@ record ReverseMirrorCheckpoint(
 
     /** The group comes last, because its name may have spaces. */
     private static MirrorPlan.ReplacedOffset offsetOf(String text) {
-        String[] words = text.split(" ", 6);
-        if (words.length < 6) {
+        String[] words = text.split(" ", 7);
+        if (words.length < 7) {
             throw new IllegalArgumentException("'" + text + "' is no offset");
         }
         long restart = Long.parseLong(words[4]);
         return new MirrorPlan.ReplacedOffset(
-                words[5],
+                words[6],
                 Boolean.parseBoolean(words[0]),
                 words[1],
                 Integer.parseInt(words[2]),
                 Long.parseLong(words[3]),
-                restart < 0 ? OptionalLong.empty() : OptionalLong.of(restart));
+                restart < 0 ? OptionalLong.empty() : OptionalLong.of(restart),
+                Long.parseLong(words[5]));
     }
 
     /** Opens a temporary file, and overwrites any that an interrupted command has left. */

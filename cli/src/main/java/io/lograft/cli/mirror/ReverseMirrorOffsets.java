@@ -4,6 +4,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.MirrorPlan;
+import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.Writer;
@@ -72,7 +73,28 @@ final class ReverseMirrorOffsets {
                         verb + " the offsets of these groups and queues, with the old ones in " + file + ": " + groups);
     }
 
-    /** Starts the groups that only this cluster has at the first records of the recreated topics. Returns the failures. */
+    /** Returns a sentence with the verb for each group whose offset goes forward over deleted records. */
+    List<String> notesOnSkipped(String verb) {
+        // A repeated command may have planned an offset again, and its later plan counts.
+        Map<String, Map<TopicPartition, Long>> counts = new TreeMap<>();
+        offsets.stream()
+                .filter(one -> one.skippedCount() > 0)
+                .forEach(one -> counts.computeIfAbsent(one.group(), first -> new TreeMap<>())
+                        .put(new TopicPartition(one.topic(), one.partition()), one.skippedCount()));
+        List<String> notes = new ArrayList<>();
+        counts.forEach((group, ofGroup) -> {
+            long count = ofGroup.values().stream().mapToLong(Long::longValue).sum();
+            List<String> topics = ofGroup.keySet().stream()
+                    .map(TopicPartition::topic)
+                    .distinct()
+                    .toList();
+            notes.add("group " + group + " " + verb + " up to " + Amount.of(count, "deleted record") + " of "
+                    + Amount.some(topics));
+        });
+        return notes;
+    }
+
+    /** Gives the groups that only this cluster has their offsets in the recreated topics. Returns the failures. */
     List<String> restartGroups(Lograft cluster) {
         Map<Map.Entry<String, Boolean>, Map<TopicPartition, Long>> starts = new LinkedHashMap<>();
         offsets.forEach(one -> one.restartOffset()

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Prepares a former source cluster to mirror in the opposite direction, for {@code mirror create --reverse}.
@@ -86,11 +87,16 @@ final class ReverseMirrorPreparer {
     }
 
     private void replan() {
-        plan = admin.mirrors().plan(mirror);
+        plan = admin.mirrors().planReversed(mirror, sharedTopics());
         topics = plan.topics().stream()
                 .filter(topic ->
                         topic.action().equals("reverse") || topic.action().equals(RECOPY))
                 .toList();
+    }
+
+    /** The topics that are deleted although they have no records of their own. Once they are gone, the broker cannot tell. */
+    Set<String> sharedTopics() {
+        return checkpoint.map(ReverseMirrorCheckpoint::sharedTopics).orElse(Set.of());
     }
 
     MirrorPlan plan() {
@@ -115,6 +121,7 @@ final class ReverseMirrorPreparer {
         }
         offsets.add(plan.replacedOffsets());
         offsets.note("would replace").ifPresent(notes::add);
+        notes.addAll(offsets.notesOnSkipped("would skip"));
         if (!plan.runningGroups().isEmpty()) {
             notes.add("these groups must stop here first: " + String.join(", ", plan.runningGroups()));
         }
@@ -210,7 +217,13 @@ final class ReverseMirrorPreparer {
             TopicDescription topic = admin.describeTopic(name);
             SortedMap<String, String> settings = new TreeMap<>(topic.configs());
             settings.keySet().removeIf(key -> !MirroredTopicSettingFilter.isClusterLocal(key));
-            saved.put(name, new ReverseMirrorCheckpoint.Topic(topic.id().toString(), new TreeMap<>(), settings));
+            boolean isShared = ranges.entrySet().stream()
+                    .filter(rest -> rest.getKey().topic().equals(name))
+                    .map(Map.Entry::getValue)
+                    .allMatch(range -> range.fromOffset() == range.endOffset());
+            saved.put(
+                    name,
+                    new ReverseMirrorCheckpoint.Topic(topic.id().toString(), new TreeMap<>(), settings, isShared));
         }
         ranges.forEach((partition, range) ->
                 saved.get(partition.topic()).ends().put(partition.partition(), range.endOffset()));
@@ -220,7 +233,8 @@ final class ReverseMirrorPreparer {
     /** Gives the topics that the mirror has recreated their own settings and groups back. Returns notes for the operator. */
     List<String> finish() throws IOException {
         if (checkpoint.isEmpty()) {
-            return offsets.note("replaced").stream().toList();
+            return Stream.concat(offsets.note("replaced").stream(), offsets.notesOnSkipped("skips").stream())
+                    .toList();
         }
         List<String> notes = new ArrayList<>();
         notes.add("saved " + Amount.of(checkpoint.get().recordCount(), "record") + " that the source lacks to " + file
@@ -228,6 +242,7 @@ final class ReverseMirrorPreparer {
                 + Amount.some(List.copyOf(checkpoint.get().topics().keySet()))
                 + " could not be kept, and will be copied again in full");
         offsets.note("replaced").ifPresent(notes::add);
+        notes.addAll(offsets.notesOnSkipped("skips"));
         List<String> unstarted = offsets.restartGroups(cluster);
         notes.addAll(unstarted);
         boolean isComplete = unstarted.isEmpty();

@@ -23,10 +23,11 @@ final class ReverseMirrorCheckpointTest {
                     new ReverseMirrorCheckpoint.Topic(
                             "first",
                             new TreeMap<>(Map.of(1, 13L)),
-                            new TreeMap<>(Map.of("remote.storage.enable", "true", "local.retention.ms", "5"))))),
+                            new TreeMap<>(Map.of("remote.storage.enable", "true", "local.retention.ms", "5")),
+                            true))),
             List.of(
-                    new MirrorPlan.ReplacedOffset("nightly job", false, ORDERS.topic(), 1, 13, OptionalLong.of(2)),
-                    new MirrorPlan.ReplacedOffset("mail", true, "jobs", 0, 7, OptionalLong.empty())));
+                    new MirrorPlan.ReplacedOffset("nightly job", false, ORDERS.topic(), 1, 13, OptionalLong.of(15), 2),
+                    new MirrorPlan.ReplacedOffset("mail", true, "jobs", 0, 7, OptionalLong.empty(), 0)));
 
     @Test
     void aRepeatedCommandFindsTheSettingsOfTheDeletedTopics(@TempDir Path directory) throws IOException {

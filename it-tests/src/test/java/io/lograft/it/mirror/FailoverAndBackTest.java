@@ -287,7 +287,6 @@ class FailoverAndBackTest {
         assertThat(Files.readAllLines(saved))
                 .filteredOn(line -> line.contains("\"payments\""))
                 .hasSize(missing);
-        // The offsets of Streams are copied only after the session of its killed member has expired in the east.
         awaitSameOffsets();
         lograft(east, "mirror promote back").orFail();
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import io.lograft.model.OffsetGaps;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
@@ -24,11 +25,12 @@ import java.util.TreeSet;
  *
  * <p>The plan stores no progress, because it can be made again after any of its steps. The caller saves and deletes topics,
  * then moves the offsets, and only then lets the mirror take over or recreate a topic. A topic that is missing here therefore
- * shows that records were given up, for as long as an offset can be left to move. Pure.
+ * shows that records were given up, unless the caller knows better, for as long as an offset can be left to move. Pure.
  *
  * @param purgedTopics must be copied again, because this cluster has deleted records that groups will read again
  * @param replaced the offsets that are lost, with their topic or by a move
- * @param restarts for those of them in deleted topics that the source has no offset for, where the copied records will begin
+ * @param restarts for those of them in deleted topics that the source has no offset for, where the group is to continue
+ * @param skippedCounts for those of them that go forward because the records were deleted, by how many offsets
  * @param moves by group, the new offsets in the topics that stay. The mirror brings them forward to the source's
  * @param runningGroups have members here, which must stop before anything is changed
  */
@@ -36,19 +38,30 @@ public record MirrorReversalPlan(
         SortedSet<String> purgedTopics,
         List<Offset> replaced,
         Map<Offset, Long> restarts,
+        Map<Offset, Long> skippedCounts,
         Map<Group, SortedMap<TopicPartition, Long>> moves,
         SortedSet<String> runningGroups,
         List<String> notes) {
     public static final MirrorReversalPlan NONE = new MirrorReversalPlan(
-            Collections.emptySortedSet(), List.of(), Map.of(), Map.of(), Collections.emptySortedSet(), List.of());
+            Collections.emptySortedSet(),
+            List.of(),
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Collections.emptySortedSet(),
+            List.of());
 
     /**
      * The new cluster, which is the source of the reversed mirror.
      *
      * @param groups those that the mirror selects
      * @param starts its log starts
+     * @param gaps the offsets that it has never used, by topic and partition
      */
-    public record Source(SortedMap<String, GroupState> groups, Map<TopicPartition, Long> starts) {
+    public record Source(
+            SortedMap<String, GroupState> groups,
+            Map<TopicPartition, Long> starts,
+            Map<String, List<OffsetGaps>> gaps) {
         private OptionalLong offsetFor(Offset here) {
             GroupState group = groups.get(here.group().name());
             Position position = group == null
@@ -64,6 +77,13 @@ public record MirrorReversalPlan(
         private long start(TopicPartition partition) {
             return starts.getOrDefault(partition, Long.MAX_VALUE);
         }
+
+        private long countUpTo(Offset from, long to) {
+            List<OffsetGaps> ofTopic = gaps.getOrDefault(from.partition().topic(), List.of());
+            int partition = from.partition().partition();
+            return (partition < ofTopic.size() ? ofTopic.get(partition) : OffsetGaps.NONE)
+                    .countBetween(from.offset(), to);
+        }
     }
 
     /**
@@ -71,24 +91,25 @@ public record MirrorReversalPlan(
      *
      * @param offsets in the topics that the source has mirrored from here
      * @param deletedTopics those of them that have been deleted for the way back, or have to be
+     * @param givesUpRecords true if one of those has or may have had records that the source lacks
      */
-    public record Here(MirrorLocalOffsets offsets, Set<String> deletedTopics) {}
+    public record Here(MirrorLocalOffsets offsets, Set<String> deletedTopics, boolean givesUpRecords) {}
 
     public static MirrorReversalPlan of(Here here, Source source) {
         SortedSet<String> purged = purgedTopics(here.offsets(), source);
-        if (here.deletedTopics().isEmpty() && purged.isEmpty()) {
-            return withSharedHistory(here.offsets(), source);
-        }
         // Any result may be among the records that are given up, so a group that the source lacks starts again.
         for (Offset offset : here.offsets().offsets()) {
             long start = here.offsets().starts().get(offset.partition());
-            if (source.start(offset.partition()) < start
+            if (here.givesUpRecords()
+                    && source.start(offset.partition()) < start
                     && source.offsetFor(offset).orElse(0) < start) {
                 purged.add(offset.partition().topic());
             }
         }
         purged.removeAll(here.deletedTopics());
-        return withAbandonedHistory(here, source, purged);
+        return here.givesUpRecords()
+                ? withAbandonedHistory(here, source, purged)
+                : withSharedHistory(here, source, purged);
     }
 
     /** Returns the topics in which a group of the source stands at records that only the source still has. */
@@ -112,12 +133,11 @@ public record MirrorReversalPlan(
         for (Offset offset : here.offsets().offsets()) {
             String topic = offset.partition().topic();
             if (here.deletedTopics().contains(topic) || purged.contains(topic)) {
-                plan.replaced.add(offset);
-                if (source.offsetFor(offset).isEmpty()) {
-                    plan.restarts.put(offset, source.starts().getOrDefault(offset.partition(), 0L));
-                }
+                plan.restart(offset, 0, source);
             } else {
-                plan.move(offset, here.offsets().starts().get(offset.partition()));
+                long start = here.offsets().starts().get(offset.partition());
+                plan.move(offset, start);
+                plan.countSkipped(offset, start, source);
             }
             if (offset.group().hasMembers()) {
                 plan.runningGroups.add(offset.group().name());
@@ -133,16 +153,30 @@ public record MirrorReversalPlan(
         return plan;
     }
 
-    /** Both clusters have all that the groups here have written, so an offset that stays skips nothing. */
-    private static MirrorReversalPlan withSharedHistory(MirrorLocalOffsets here, Source source) {
-        MirrorReversalPlan plan = empty(new TreeSet<>());
+    /**
+     * The source has all that the groups here have written, so an offset that stays skips nothing. If a topic is copied
+     * again, the source's groups still wait at the log start until their results are back.
+     */
+    private static MirrorReversalPlan withSharedHistory(Here here, Source source, SortedSet<String> purged) {
+        MirrorReversalPlan plan = empty(purged);
+        boolean copiesAgain = !here.deletedTopics().isEmpty() || !purged.isEmpty();
         List<String> kept = new ArrayList<>();
-        for (Offset offset : here.offsets()) {
+        for (Offset offset : here.offsets().offsets()) {
+            String topic = offset.partition().topic();
             OptionalLong wanted = source.offsetFor(offset);
-            if (wanted.isEmpty() || offset.group().hasMembers()) {
+            if (here.deletedTopics().contains(topic) || purged.contains(topic)) {
+                plan.restart(offset, offset.offset(), source);
+                if (offset.group().hasMembers()) {
+                    plan.runningGroups.add(offset.group().name());
+                }
+            } else if (wanted.isEmpty() || offset.group().hasMembers()) {
                 kept.add(offset.group().name());
-            } else if (wanted.getAsLong() < offset.offset()) {
-                plan.move(offset, wanted.getAsLong());
+            } else {
+                long latest = copiesAgain ? here.offsets().starts().get(offset.partition()) : Long.MAX_VALUE;
+                long to = Math.min(wanted.getAsLong(), latest);
+                if (to < offset.offset()) {
+                    plan.move(offset, to);
+                }
             }
         }
         MirrorLocalOffsets.noteOn(
@@ -154,7 +188,31 @@ public record MirrorReversalPlan(
 
     private static MirrorReversalPlan empty(SortedSet<String> purged) {
         return new MirrorReversalPlan(
-                purged, new ArrayList<>(), new HashMap<>(), new LinkedHashMap<>(), new TreeSet<>(), new ArrayList<>());
+                purged,
+                new ArrayList<>(),
+                new HashMap<>(),
+                new HashMap<>(),
+                new LinkedHashMap<>(),
+                new TreeSet<>(),
+                new ArrayList<>());
+    }
+
+    /** The offset goes with its topic. If the source has none, the group continues at the first record from {@code from} on. */
+    private void restart(Offset lost, long from, Source source) {
+        replaced.add(lost);
+        if (source.offsetFor(lost).isEmpty()) {
+            long start = Math.max(from, source.starts().getOrDefault(lost.partition(), 0L));
+            restarts.put(lost, start);
+            countSkipped(lost, start, source);
+        }
+    }
+
+    /** What a group of the source skips is counted when the mirror is promoted. */
+    private void countSkipped(Offset from, long to, Source source) {
+        long count = source.countUpTo(from, to);
+        if (count > 0 && source.offsetFor(from).isEmpty()) {
+            skippedCounts.put(from, count);
+        }
     }
 
     /** A queue is also reset to the offset that it has, because it has finished records above that. */

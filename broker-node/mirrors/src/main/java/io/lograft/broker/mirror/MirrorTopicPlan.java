@@ -41,9 +41,9 @@ public sealed interface MirrorTopicPlan {
             boolean mayMissTombstones)
             implements MirrorTopicPlan {
 
-        /** Returns true if a partition that ends here at this offset need not be copied again. */
-        public boolean keeps(int partition, long endOffset) {
-            return !mayMissTombstones && endOffset <= (partition < keptOffsets.size() ? keptOffsets.get(partition) : 0);
+        /** Returns true if a partition that ends here at this offset has records that the source lacks. */
+        public boolean hasOwnRecords(int partition, long endOffset) {
+            return endOffset > (partition < keptOffsets.size() ? keptOffsets.get(partition) : 0);
         }
     }
 

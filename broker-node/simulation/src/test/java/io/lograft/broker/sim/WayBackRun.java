@@ -155,20 +155,20 @@ final class WayBackRun {
     }
 
     private Set<String> withOwnRecords() {
-        Set<String> topics = new TreeSet<>();
-        if (east.inputEnd > sharedInputEnd) {
-            topics.add(IN.topic());
-        }
-        if (east.results.size() > sharedResultCount) {
-            topics.add(OUT);
-        }
-        topics.removeAll(deleted);
+        Set<String> topics = new TreeSet<>(Set.of(IN.topic(), OUT));
+        topics.removeIf(topic -> !hasOwnRecords(topic) || deleted.contains(topic));
         return topics;
+    }
+
+    private boolean hasOwnRecords(String topic) {
+        return topic.equals(OUT) ? east.results.size() > sharedResultCount : east.inputEnd > sharedInputEnd;
     }
 
     private MirrorReversalPlan plan(Set<String> deletedNow) {
         Set<String> givenUp = withOwnRecords();
         givenUp.addAll(mistake == WayBackMistake.DELETED_TOPICS_FORGOTTEN ? deletedNow : deleted);
+        // The command knows which of the topics that it has deleted had records of their own.
+        boolean givesUpRecords = givenUp.stream().anyMatch(this::hasOwnRecords);
         MirrorLocalOffsets here = deleted.contains(IN.topic())
                 ? MirrorLocalOffsets.NONE
                 : new MirrorLocalOffsets(
@@ -179,8 +179,8 @@ final class WayBackRun {
             groups.put(stage.name(), new GroupState(true, Map.of(IN, new Position(west.offset, "")), kind));
         }
         return MirrorReversalPlan.of(
-                new MirrorReversalPlan.Here(here, givenUp),
-                new MirrorReversalPlan.Source(groups, Map.of(IN, west.inputStart)));
+                new MirrorReversalPlan.Here(here, givenUp, givesUpRecords),
+                new MirrorReversalPlan.Source(groups, Map.of(IN, west.inputStart), Map.of()));
     }
 
     /** The last copy of offsets, at the promotion. A queue is reset to the source's offset, whatever it has. */

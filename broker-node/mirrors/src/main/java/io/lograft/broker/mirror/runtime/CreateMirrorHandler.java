@@ -85,7 +85,8 @@ final class CreateMirrorHandler {
             describe(access);
             if (request.getReverse()) {
                 MirrorReversal reversal = new MirrorReversal(context, mirror, topics);
-                wayBack = MirrorContext.await(reversal.plan(source.await(reversal.readSource(source, view))));
+                wayBack = MirrorContext.await(reversal.plan(
+                        source.await(reversal.readSource(source, view)), Set.copyOf(request.getSharedTopicsList())));
                 describeWayBack();
             }
             Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, access);
@@ -206,7 +207,8 @@ final class CreateMirrorHandler {
                     .setQueue(replaced.group().isQueue())
                     .setTopic(replaced.partition().topic())
                     .setPartition(replaced.partition().partition())
-                    .setOffset(replaced.offset());
+                    .setOffset(replaced.offset())
+                    .setSkippedCount(wayBack.skippedCounts().getOrDefault(replaced, 0L));
             Optional.ofNullable(wayBack.restarts().get(replaced)).ifPresent(offset::setRestartOffset);
         }
     }

@@ -33,20 +33,25 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
         return new MirrorSourceTopicAdmin(mirror, source, reversed().keySet())
                 .offsets(view, Edge.LOG_START)
                 .thenCompose(starts -> MirrorOffsetSync.groups(mirror, source, view)
-                        .thenApply(groups -> new MirrorReversalPlan.Source(groups, starts)));
+                        .thenApply(groups -> new MirrorReversalPlan.Source(groups, starts, topics.gaps())));
     }
 
-    CompletableFuture<MirrorReversalPlan> plan(MirrorReversalPlan.Source source) {
+    /** {@code sharedTopics} had no records of their own, if they have been deleted here. */
+    CompletableFuture<MirrorReversalPlan> plan(MirrorReversalPlan.Source source, Set<String> sharedTopics) {
         SortedMap<String, MirrorTopicPlan.Reverse> reversed = reversed();
         MirrorLocalOffsetReader reader = new MirrorLocalOffsetReader(context, reversed.keySet());
         return reader.edges(Edge.HIGH_WATERMARK).thenCombine(reader.read(), (ends, offsets) -> {
             Set<String> deleted = new TreeSet<>(topics.deletedOrigins());
-            ends.forEach((partition, end) -> {
-                if (!reversed.get(partition.topic()).keeps(partition.partition(), end)) {
-                    deleted.add(partition.topic());
+            boolean givesUpRecords = !sharedTopics.containsAll(deleted);
+            for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+                MirrorTopicPlan.Reverse topic = reversed.get(end.getKey().topic());
+                boolean hasOwnRecords = topic.hasOwnRecords(end.getKey().partition(), end.getValue());
+                givesUpRecords |= hasOwnRecords;
+                if (hasOwnRecords || topic.mayMissTombstones()) {
+                    deleted.add(end.getKey().topic());
                 }
-            });
-            return MirrorReversalPlan.of(new MirrorReversalPlan.Here(offsets, deleted), source);
+            }
+            return MirrorReversalPlan.of(new MirrorReversalPlan.Here(offsets, deleted, givesUpRecords), source);
         });
     }
 

@@ -97,6 +97,11 @@ final class MirrorTopicSync {
         return plans;
     }
 
+    /** The offsets that the source has never used, by topic and partition. */
+    Map<String, List<OffsetGaps>> gaps() {
+        return gaps;
+    }
+
     /** The topics that the source has taken over from this cluster, and that no longer exist here. */
     Set<String> deletedOrigins() {
         return deletedOrigins;
