@@ -230,15 +230,24 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
      * is overloaded or a shard cannot be loaded.
      */
     public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> query) {
-        List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
-        for (var hosted : shards.values()) {
-            CompletableFuture<Collection<T>> part = new CompletableFuture<>();
+        return collectByShard(query)
+                .thenApply(found ->
+                        found.stream().flatMap(shard -> shard.entries().stream()).toList());
+    }
+
+    /** Like {@link #collect}, but tells which shards have answered. One that has yet to take the lead is missing. */
+    public <T> CompletableFuture<List<Snapshot<T>>> collectByShard(Function<C, Collection<T>> query) {
+        List<CompletableFuture<Collection<Snapshot<T>>>> parts = new ArrayList<>();
+        shards.forEach((id, hosted) -> {
+            CompletableFuture<Collection<Snapshot<T>>> part = new CompletableFuture<>();
             parts.add(part);
-            if (!hosted.loop().tryExecute(() -> collect(hosted.shard(), query, part))) {
+            Function<C, Collection<Snapshot<T>>> snapshot = core ->
+                    List.of(new Snapshot<>(id.partition(), hosted.shard().epoch(), query.apply(core)));
+            if (!hosted.loop().tryExecute(() -> collect(hosted.shard(), snapshot, part))) {
                 part.completeExceptionally(new RejectedExecutionException(
                         "the loop of some " + kind.topic().contents() + " is overloaded"));
             }
-        }
+        });
         return joined(parts).orTimeout(COLLECT_WITHIN_MS, TimeUnit.MILLISECONDS);
     }
 

@@ -131,6 +131,11 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
                         .toList());
     }
 
+    /** The same groups as {@link #list}, by the shards that are active here. */
+    public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOverview>>> listByShard() {
+        return runtime.collectByShard(GroupCoordinatorCore::list);
+    }
+
     /** Returns the group offsets of each active shard, for backups. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsSummary>>> snapshots() {
         return runtime.snapshots(GroupCoordinatorCore::offsetSummariesForBackup);

@@ -73,16 +73,18 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId broker) {
+    public CompletableFuture<ListedGroups> groups(BrokerId broker) {
         return call(
                         new LeaderLookupResult.Found(broker),
                         GroupServiceGrpc.getListGroupsMethod(),
                         ListGroupsRequest.getDefaultInstance(),
                         GROUP_MS)
-                .thenApply(response -> response.getGroupsList().stream()
-                        .map(group -> new MirrorLocalOffsets.Group(
-                                group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
-                        .toList());
+                .thenApply(response -> new ListedGroups(
+                        response.getGroupsList().stream()
+                                .map(group -> new MirrorLocalOffsets.Group(
+                                        group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
+                                .toList(),
+                        response.getLeaderEpochsMap()));
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
+import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient.ListedGroups;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -105,11 +107,19 @@ final class MirrorLocalOffsetReader {
                         .map(leader -> context.peers().groups(new BrokerId(leader)))
                         .toList())
                 .thenApply(listed -> {
-                    if (!epochs(shards(context.image())).equals(epochs(shards))) {
+                    // A broker of an older version does not say what it has listed.
+                    boolean areAllListed = !image.supports(Feature.MIRROR_HOLDS)
+                            || shards.stream().allMatch(shard -> isListed(shard, listed));
+                    if (!areAllListed || !epochs(shards(context.image())).equals(epochs(shards))) {
                         throw noCoordinator();
                     }
-                    return listed.stream().flatMap(List::stream).toList();
+                    return listed.stream().flatMap(one -> one.groups().stream()).toList();
                 });
+    }
+
+    private static boolean isListed(PartitionImage shard, List<ListedGroups> listed) {
+        return listed.stream()
+                .anyMatch(one -> one.leaderEpochs().getOrDefault(shard.partition(), -1) == shard.leaderEpoch());
     }
 
     private static List<PartitionImage> shards(ClusterImage image) {

@@ -28,8 +28,11 @@ public interface MirrorTargetClusterClient {
     /** Has a partition's leader compare its records with those of the source. */
     CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request);
 
+    /** The groups and queues of a broker, and the leader epochs of the partitions of the offsets topic that it has listed. */
+    record ListedGroups(List<MirrorLocalOffsets.Group> groups, Map<Integer, Integer> leaderEpochs) {}
+
     /** Lists the groups and queues that a broker coordinates. */
-    CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId broker);
+    CompletableFuture<ListedGroups> groups(BrokerId broker);
 
     /** Returns the log starts or the high watermarks of partitions that a broker leads. */
     CompletableFuture<Map<PartitionId, Long>> offsets(BrokerId leader, List<PartitionId> partitions, Edge edge);

@@ -1,5 +1,7 @@
 package io.lograft.broker.api.group;
 
+import io.lograft.proto.v1.GroupSummary;
+import java.util.Comparator;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.RequestFailedException;
@@ -196,13 +198,16 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> client) {
         GrpcUnaryResponder.respondLater(
                 client,
-                coordinators
-                        .list()
-                        .thenApply(groups -> ListGroupsResponse.newBuilder()
-                                .addAllGroups(groups.stream()
-                                        .map(GroupResponseEncoder::summary)
-                                        .toList())
-                                .build()),
+                coordinators.listByShard().thenApply(shards -> {
+                    ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
+                    shards.forEach(shard -> response.putLeaderEpochs(shard.partition(), shard.leaderEpoch()));
+                    shards.stream()
+                            .flatMap(shard -> shard.entries().stream())
+                            .map(GroupResponseEncoder::summary)
+                            .sorted(Comparator.comparing(GroupSummary::getGroupId))
+                            .forEach(response::addGroups);
+                    return response.build();
+                }),
                 failure -> new Failure(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE, "not all groups can be listed now: " + failure));
     }

@@ -7,7 +7,6 @@ import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
@@ -145,7 +144,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     @Override
-    public CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId id) {
+    public CompletableFuture<ListedGroups> groups(BrokerId id) {
         return overGrpc().groups(id);
     }
 
