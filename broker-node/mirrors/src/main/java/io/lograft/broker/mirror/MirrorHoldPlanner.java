@@ -15,9 +15,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Decides how far the {@link MirrorHold}s of a mirror's partitions move. While a topic is mirrored, they follow the offsets
@@ -121,17 +123,27 @@ public final class MirrorHoldPlanner {
                         link.origin().topicId(), snapshot.topicIds().get(partition.topic())));
     }
 
-    /** Returns the moves of one mirror's topics after a failover. A hold ends once all groups have read the copied records. */
+    /**
+     * Returns the moves of one mirror's topics after a failover. A hold ends once all groups have read the copied records.
+     * It stays where a group is at risk, because nothing shows whether the operator has rewound that group yet.
+     */
     public static List<MirrorChange.MoveHolds> afterFailover(
             ClusterImage image, String mirror, Collection<TopicLink> links, MirrorLocalOffsets here) {
-        Map<TopicPartition, List<Offset>> byPartition = here.withGroupsAtRisk(image, mirror, any -> true).stream()
-                .collect(Collectors.groupingBy(Offset::partition));
+        Map<TopicPartition, List<Offset>> byPartition =
+                here.offsets().stream().collect(Collectors.groupingBy(Offset::partition));
+        Set<TopicPartition> atRisk = image.mirrors().progress(mirror).groupsAtRisk().values().stream()
+                .flatMap(List::stream)
+                .flatMap(entry -> FailoverGroupsAtRisk.partitionsOf(entry, image).stream())
+                .collect(Collectors.toSet());
         SortedMap<TopicId, SortedMap<Integer, MirrorHold>> moves = new TreeMap<>();
         for (TopicLink link : links) {
             String topic = image.topic(link.topic()).orElseThrow().name();
             link.holds().forEach((partition, stored) -> {
-                long neededFrom = byPartition.getOrDefault(new TopicPartition(topic, partition), List.of()).stream()
-                        .mapToLong(Offset::offset)
+                TopicPartition named = new TopicPartition(topic, partition);
+                LongStream offsets = atRisk.contains(named)
+                        ? LongStream.of(earliest(stored))
+                        : byPartition.getOrDefault(named, List.of()).stream().mapToLong(Offset::offset);
+                long neededFrom = offsets
                         .filter(offset -> offset >= earliest(stored)
                                 && offset < link.endOffsets().get(partition))
                         .min()

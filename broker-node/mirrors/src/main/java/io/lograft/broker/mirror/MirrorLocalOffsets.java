@@ -49,7 +49,7 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
     public record Loss(long recordCount, SortedSet<String> topics, SortedSet<TopicPartition> belowStart) {}
 
     /** Returns the offsets, and one for each group at risk that has none yet, where the copied records began for it. */
-    List<Offset> withGroupsAtRisk(ClusterImage image, String mirror, Predicate<String> isFailedOver) {
+    private List<Offset> withGroupsAtRisk(ClusterImage image, String mirror, Predicate<String> isFailedOver) {
         List<Offset> all = new ArrayList<>(offsets);
         Set<Map.Entry<String, TopicPartition>> present = offsets.stream()
                 .map(offset -> Map.entry(offset.group().name(), offset.partition()))
@@ -80,7 +80,7 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
     public SortedMap<String, Loss> losses(ClusterImage image, String mirror, Set<String> failedOverTopics) {
         SortedMap<String, Loss> losses = new TreeMap<>();
         for (Offset offset : withGroupsAtRisk(image, mirror, failedOverTopics::contains)) {
-            long count = offset.expiredCount() + missingCount(image, offset);
+            long count = expiredCount(image, offset) + missingCount(image, offset);
             if (count > 0) {
                 Loss before = losses.getOrDefault(offset.group().name(), new Loss(0, new TreeSet<>(), new TreeSet<>()));
                 before.topics().add(offset.partition().topic());
@@ -93,6 +93,16 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
             }
         }
         return losses;
+    }
+
+    /** A queue's count may be weeks old. It can have lost only what was deleted since the offsets were copied. */
+    private long expiredCount(ClusterImage image, Offset offset) {
+        long sourceStart = linkOf(image, offset.partition())
+                .map(link -> link.hold(offset.partition().partition()).sourceStartOffset())
+                .orElse(-1L);
+        return sourceStart < 0
+                ? offset.expiredCount()
+                : Math.clamp(starts.get(offset.partition()) - sourceStart, 0L, offset.expiredCount());
     }
 
     /** Counts the offsets between a group's offset and the log start, and those in the gaps ahead of it. */

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * partition is copied that far. The source does not reveal which group writes where, so all groups wait for all
  * partitions. A lagging partition makes the copied offsets older, but never wrong.
  *
- * <p>The offsets also need their input. So they are never released if the copy has skipped records that the source still
- * had when they were read. Later offsets take their place.
+ * <p>The offsets also need their input. So they are never released if the copy has skipped records that one of them needs,
+ * and that the source still had when they were read. Later offsets take their place.
  *
  * <p>Does no I/O, and is not thread-safe.
  */
@@ -46,6 +46,20 @@ public final class MirrorOffsetBarrier {
             return starts.getOrDefault(partition, 0L);
         }
 
+        /** An offset below the source's log start needs nothing, because its group has lost those records there too. */
+        private boolean needsRecordsBelow(TopicPartition partition, long offset) {
+            return start(partition) < offset
+                    && groups.values().stream().anyMatch(group -> {
+                        SourceClusterClient.Position position = group.offsets().get(partition);
+                        if (position == null) {
+                            return false;
+                        }
+                        return position.offset() < 0
+                                ? group.kind() == GroupState.Kind.QUEUE
+                                : position.offset() >= start(partition) && position.offset() < offset;
+                    });
+        }
+
         /** The partitions whose copy ends before the source's did. One that has no copy yet ends at 0. */
         public List<TopicPartition> behind(Copies copies) {
             Map<TopicPartition, Long> copied = copies.endsFor(this);
@@ -60,9 +74,9 @@ public final class MirrorOffsetBarrier {
         /** Returns the known local end offsets, for only the topic incarnations that the snapshot saw. */
         Map<TopicPartition, Long> endsFor(Snapshot snapshot);
 
-        /** Returns true if a copy may have skipped records that the source had at the time of the snapshot. */
-        default boolean haveGapsIn(Snapshot snapshot) {
-            return false;
+        /** Returns the partitions whose copy may have skipped records that the snapshot's groups need. */
+        default List<TopicPartition> gapsIn(Snapshot snapshot) {
+            return List.of();
         }
     }
 
@@ -82,11 +96,13 @@ public final class MirrorOffsetBarrier {
         }
 
         @Override
-        public boolean haveGapsIn(Snapshot snapshot) {
+        public List<TopicPartition> gapsIn(Snapshot snapshot) {
             return reportsFor(snapshot)
-                    .anyMatch(copy -> snapshot.start(copy.partition())
-                            < Math.min(
-                                    copy.completeFromOffset(), snapshot.ends().get(copy.partition())));
+                    .filter(copy -> snapshot.needsRecordsBelow(
+                            copy.partition(),
+                            Math.min(copy.completeFromOffset(), snapshot.ends().get(copy.partition()))))
+                    .map(MirrorPartitionReport::partition)
+                    .toList();
         }
 
         private Stream<MirrorPartitionReport> reportsFor(Snapshot snapshot) {
@@ -110,6 +126,8 @@ public final class MirrorOffsetBarrier {
     /** The snapshot that was reached last; null before the first. */
     private Snapshot inEffect;
 
+    private List<TopicPartition> gaps = List.of();
+
     public void add(Snapshot snapshot) {
         oldest = oldest == null ? snapshot : oldest;
         newest = snapshot;
@@ -120,16 +138,23 @@ public final class MirrorOffsetBarrier {
      * not expire here while newer ones wait.
      */
     public Optional<Snapshot> reached(Copies copies) {
-        if (newest != null && newest.behind(copies).isEmpty() && !copies.haveGapsIn(newest)) {
+        if (newest != null && newest.behind(copies).isEmpty() && copies.gapsIn(newest).isEmpty()) {
             inEffect = newest;
+            gaps = List.of();
             oldest = null;
             newest = null;
         } else if (oldest != null && oldest.behind(copies).isEmpty()) {
-            inEffect = copies.haveGapsIn(oldest) ? inEffect : oldest;
+            gaps = copies.gapsIn(oldest);
+            inEffect = gaps.isEmpty() ? oldest : inEffect;
             oldest = newest;
         }
         return Optional.ofNullable(inEffect)
                 .filter(snapshot -> snapshot.behind(copies).isEmpty());
+    }
+
+    /** Returns the partitions for whose skipped records a snapshot was dropped, unless a later one has been reached. */
+    public List<TopicPartition> gaps() {
+        return gaps;
     }
 
     /** Returns the newest snapshot, unless it has been reached. */

@@ -72,8 +72,42 @@ final class MirrorHoldTest {
 
         barrier.add(snapshot(0, Map.of("stage", 2L)));
         assertThat(barrier.reached(skippedBelowFive)).isEmpty();
+        assertThat(barrier.gaps()).containsExactly(IN);
         barrier.add(snapshot(5, Map.of("stage", 5L)));
         assertThat(barrier.reached(skippedBelowFive)).isPresent();
+    }
+
+    @Test
+    void skippedRecordsThatNoGroupNeedsStopNoOffset() {
+        MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
+        MirrorOffsetBarrier.Copies skippedBelowFive = MirrorOffsetBarrier.copies(
+                model.image(), List.of(new MirrorPartitionReport(IN, MirrorPartitionReport.MIRRORING, 7, 7, 0, "", 5)));
+
+        barrier.add(snapshot(2, Map.of("stage", 5L, "overtaken by retention", 1L)));
+
+        assertThat(barrier.reached(skippedBelowFive)).isPresent();
+    }
+
+    @Test
+    void aFailoverKeepsTheRecordsForAGroupThatIsYetToBeRewound() {
+        copy(snapshot(1, Map.of("stage", 2L)), Optional.empty());
+        model.change(new MirrorChange.NameGroupsAtRisk(
+                ModelChangeOver.MIRROR, new TreeMap<>(Map.of("stage", List.of("a")))));
+        var unused = model.failOver().notes();
+
+        follow(ModelChangeOver.END);
+
+        assertThat(hold().neededFromOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void aQueueIsNotNamedForWhatItLostBeforeTheOffsetsWereCopied() {
+        copy(snapshot(4, Map.of()), Optional.empty());
+        MirrorLocalOffsets here = new MirrorLocalOffsets(
+                List.of(new Offset(new Group("own", true, true), IN, 6, 3)), new TreeMap<>(Map.of(IN, 4L)));
+
+        assertThat(here.losses(model.image(), ModelChangeOver.MIRROR, Set.of("a")))
+                .isEmpty();
     }
 
     @Test
@@ -101,7 +135,7 @@ final class MirrorHoldTest {
         model.change(
                 new MirrorChange.NameGroupsAtRisk(ModelChangeOver.MIRROR, new TreeMap<>(Map.of("new", List.of("a")))));
         MirrorLocalOffsets here = new MirrorLocalOffsets(
-                List.of(at("stage", 1), at("done", 7), new Offset(new Group("queue", true, false), IN, 4, 10)),
+                List.of(at("stage", 1), at("done", 7), new Offset(new Group("queue", true, false), IN, 4, 1)),
                 new TreeMap<>(Map.of(IN, 2L)));
 
         SortedMap<String, MirrorLocalOffsets.Loss> losses =
@@ -110,7 +144,7 @@ final class MirrorHoldTest {
         assertThat(losses).containsOnlyKeys("stage", "queue", "new");
         assertThat(losses.get("stage").recordCount()).isEqualTo(1 + 3);
         assertThat(losses.get("stage").belowStart()).containsExactly(IN);
-        assertThat(losses.get("queue").recordCount()).isEqualTo(10 + 2);
+        assertThat(losses.get("queue").recordCount()).isEqualTo(1 + 2);
         assertThat(losses.get("new").recordCount()).isEqualTo(2 + 3);
     }
 

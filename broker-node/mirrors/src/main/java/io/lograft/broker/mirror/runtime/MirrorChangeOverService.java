@@ -182,6 +182,10 @@ final class MirrorChangeOverService {
                     .addAllTopics(loss.topics());
             atRisk.addMissing(group, loss.belowStart(), image);
         });
+        if (response.getSkippedRecordsCount() > 0) {
+            response.addNotes(
+                    "a group that had stopped or fallen behind may have lacked its deleted records before, also at the source");
+        }
         atRisk.byGroup()
                 .forEach((group, topics) -> response.addGroupsAtRiskBuilder()
                         .setGroup(group)

@@ -232,6 +232,11 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
             notes.add("the groups' newer offsets wait until the records before them are copied in "
                     + Amount.some(outcome.behind()));
         }
+        if (isLate && !outcome.gaps().isEmpty()) {
+            notes.add("the groups' newer offsets are left out, because the source may have deleted their records before"
+                    + " they were copied in " + Amount.some(outcome.gaps())
+                    + ". Let the mirror catch up, or give these topics a mirror of their own");
+        }
         List<String> groups = atRisk.byGroup().keySet().stream()
                 .map(TopicNameAndConfigValidator::abbreviate)
                 .toList();

@@ -64,6 +64,7 @@ final class MirrorOffsetSync {
      * @param activeAtSource those of them that have members at the source
      * @param copiedGroups those of them that have the source's offsets here. It is exact only in the first sync
      * @param behind the partitions that the newest snapshot waits for
+     * @param gaps see {@link MirrorOffsetBarrier#gaps}
      * @param notes sentences about offsets and queues that are not copied
      */
     record Outcome(
@@ -72,6 +73,7 @@ final class MirrorOffsetSync {
             List<String> activeAtSource,
             Set<String> copiedGroups,
             List<TopicPartition> behind,
+            List<TopicPartition> gaps,
             List<String> notes) {}
 
     private final MirrorContext context;
@@ -234,6 +236,7 @@ final class MirrorOffsetSync {
                     activeAtSource,
                     copied,
                     behind,
+                    barrier.gaps(),
                     notes);
             return moveHolds(image, reached, copies).thenApplyAsync(moved -> outcome, loop);
         });
