@@ -23,6 +23,11 @@ public record DeadLetterRedriveProgress(DeadLetterPosition next, SortedSet<DeadL
         chosen = Collections.unmodifiableSortedSet(new TreeSet<>(chosen));
     }
 
+    /** Returns the name of the group whose offsets say how far a queue's dead letters have been redriven. */
+    public static String groupOf(String queue) {
+        return queue + ".redrive";
+    }
+
     public boolean hasTaken(DeadLetterPosition letter) {
         return letter.isBefore(next) || chosen.contains(letter);
     }

@@ -29,8 +29,16 @@ public sealed interface QueuePartitionAdminOperation {
     /** Stores the first offset by {@code share.auto.offset.reset}, unless the partition has state already. */
     record Start() implements QueuePartitionAdminOperation {}
 
-    /** Drops all state, leases too, and continues with these records. */
-    record Reset(UnfinishedQueueRecords unfinished) implements QueuePartitionAdminOperation {
+    /**
+     * Drops the state of all records, leases too, and continues with these records.
+     *
+     * @param dropsRedrives true if the partition is also to take dead letters again that it has taken before
+     */
+    record Reset(UnfinishedQueueRecords unfinished, boolean dropsRedrives) implements QueuePartitionAdminOperation {
+        public Reset(UnfinishedQueueRecords unfinished) {
+            this(unfinished, false);
+        }
+
         public Reset(long offset) {
             this(UnfinishedQueueRecords.allFrom(offset));
         }

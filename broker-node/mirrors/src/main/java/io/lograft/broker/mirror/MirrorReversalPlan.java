@@ -1,10 +1,11 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.model.OffsetGaps;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterClient.Position;
+import io.lograft.broker.queue.DeadLetterRedriveProgress;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Decides what the way back gives up in the old cluster. Its offsets of groups and queues, and the deletions that followed
@@ -32,6 +34,7 @@ import java.util.TreeSet;
  * @param restarts for those of them in deleted topics that the source has no offset for, where the group is to continue
  * @param skippedCounts for those of them that go forward because the records were deleted, by how many offsets
  * @param moves by group, the new offsets in the topics that stay. The mirror brings them forward to the source's
+ * @param replacedQueues lose their stored positions of redrives, because the jobs that those have offered again go too
  * @param runningGroups have members here, which must stop before anything is changed
  */
 public record MirrorReversalPlan(
@@ -40,6 +43,7 @@ public record MirrorReversalPlan(
         Map<Offset, Long> restarts,
         Map<Offset, Long> skippedCounts,
         Map<Group, SortedMap<TopicPartition, Long>> moves,
+        SortedSet<String> replacedQueues,
         SortedSet<String> runningGroups,
         List<String> notes) {
     public static final MirrorReversalPlan NONE = new MirrorReversalPlan(
@@ -48,6 +52,7 @@ public record MirrorReversalPlan(
             Map.of(),
             Map.of(),
             Map.of(),
+            Collections.emptySortedSet(),
             Collections.emptySortedSet(),
             List.of());
 
@@ -128,7 +133,7 @@ public record MirrorReversalPlan(
 
     /** Offsets go to the log start, and not to the source's, because the results before those are not copied yet. */
     private static MirrorReversalPlan withAbandonedHistory(Here here, Source source, SortedSet<String> purged) {
-        MirrorReversalPlan plan = empty(purged);
+        MirrorReversalPlan plan = empty(purged, replacedQueues(here, source));
         List<String> onlyHere = new ArrayList<>();
         for (Offset offset : here.offsets().offsets()) {
             String topic = offset.partition().topic();
@@ -158,24 +163,30 @@ public record MirrorReversalPlan(
      * again, the source's groups still wait at the log start until their results are back.
      */
     private static MirrorReversalPlan withSharedHistory(Here here, Source source, SortedSet<String> purged) {
-        MirrorReversalPlan plan = empty(purged);
+        MirrorReversalPlan plan = empty(purged, replacedQueues(here, source));
         boolean copiesAgain = !here.deletedTopics().isEmpty() || !purged.isEmpty();
+        // A redrive writes no record, so it is given up with its queue's state although the clusters share all records.
+        Set<String> redrives = plan.replacedQueues.stream()
+                .map(DeadLetterRedriveProgress::groupOf)
+                .collect(Collectors.toSet());
         List<String> kept = new ArrayList<>();
         for (Offset offset : here.offsets().offsets()) {
             String topic = offset.partition().topic();
-            OptionalLong wanted = source.offsetFor(offset);
+            long start = here.offsets().starts().get(offset.partition());
+            boolean startsAgain = source.offsetFor(offset).isEmpty()
+                    && redrives.contains(offset.group().name());
+            OptionalLong wanted = startsAgain ? OptionalLong.of(start) : source.offsetFor(offset);
             if (here.deletedTopics().contains(topic) || purged.contains(topic)) {
-                plan.restart(offset, offset.offset(), source);
+                plan.restart(offset, startsAgain ? 0 : offset.offset(), source);
                 if (offset.group().hasMembers()) {
                     plan.runningGroups.add(offset.group().name());
                 }
             } else if (wanted.isEmpty() || offset.group().hasMembers()) {
                 kept.add(offset.group().name());
             } else {
-                long latest = copiesAgain ? here.offsets().starts().get(offset.partition()) : Long.MAX_VALUE;
-                long to = Math.min(wanted.getAsLong(), latest);
-                if (to < offset.offset()) {
-                    plan.move(offset, to);
+                long to = Math.min(wanted.getAsLong(), copiesAgain ? start : Long.MAX_VALUE);
+                if (to < offset.offset() || offset.group().isQueue()) {
+                    plan.move(offset, Math.min(to, offset.offset()));
                 }
             }
         }
@@ -186,13 +197,35 @@ public record MirrorReversalPlan(
         return plan;
     }
 
-    private static MirrorReversalPlan empty(SortedSet<String> purged) {
+    /** Returns the queues that get the source's state, and all others too if records are given up. */
+    private static SortedSet<String> replacedQueues(Here here, Source source) {
+        SortedSet<String> queues = new TreeSet<>();
+        source.groups().forEach((name, group) -> {
+            if (group.kind() == GroupState.Kind.QUEUE
+                    && group.offsets().keySet().stream()
+                            .anyMatch(partition -> here.offsets().starts().containsKey(partition)
+                                    || here.deletedTopics().contains(partition.topic()))) {
+                queues.add(name);
+            }
+        });
+        for (Offset offset : here.offsets().offsets()) {
+            if (offset.group().isQueue() && here.givesUpRecords()) {
+                queues.add(offset.group().name());
+            } else if (offset.group().hasMembers()) {
+                queues.remove(offset.group().name());
+            }
+        }
+        return queues;
+    }
+
+    private static MirrorReversalPlan empty(SortedSet<String> purged, SortedSet<String> replacedQueues) {
         return new MirrorReversalPlan(
                 purged,
                 new ArrayList<>(),
                 new HashMap<>(),
                 new HashMap<>(),
                 new LinkedHashMap<>(),
+                replacedQueues,
                 new TreeSet<>(),
                 new ArrayList<>());
     }

@@ -42,6 +42,23 @@ final class MirrorReversalPlanTest {
         assertThat(plan.runningGroups()).isEmpty();
     }
 
+    @Test
+    void aRedriveThatTheSourceHasNotSeenGoesWithTheStateOfItsQueue() {
+        Offset redriven = new Offset(new Group("mail.redrive", false, false), LATEST, 3, 0);
+        MirrorLocalOffsets here = new MirrorLocalOffsets(
+                List.of(new Offset(new Group("mail", true, false), JOBS, 5, 0), redriven),
+                new TreeMap<>(Map.of(JOBS, 0L, LATEST, 0L)));
+        GroupState mail = new GroupState(false, Map.of(JOBS, new Position(70, "")), GroupState.Kind.QUEUE);
+
+        MirrorReversalPlan plan = MirrorReversalPlan.of(
+                new MirrorReversalPlan.Here(here, Set.of(), false),
+                new MirrorReversalPlan.Source(new TreeMap<>(Map.of("mail", mail)), here.starts(), Map.of()));
+
+        assertThat(plan.replacedQueues()).containsExactly("mail");
+        assertThat(plan.moves())
+                .isEqualTo(Map.of(redriven.group(), Map.of(LATEST, 0L), new Group("mail", true, false), Map.of(JOBS, 5L)));
+    }
+
     private static MirrorReversalPlan plan(boolean givesUpRecords) {
         MirrorLocalOffsets here = new MirrorLocalOffsets(
                 List.of(SLOW, CACHE, MAIL, BILLING), new TreeMap<>(Map.of(JOBS, 0L, LATEST, 0L)));

@@ -130,4 +130,9 @@ public final class ScriptedQueues implements QueueOperations {
             String queue, PartitionId letters, DeadLetterPosition next) {
         throw new AssertionError("no request of a client restores a queue");
     }
+
+    @Override
+    public CompletableFuture<QueueAdminResult> removeRedrivePositions(String queue) {
+        throw new AssertionError("only a mirror removes the positions of redrives");
+    }
 }

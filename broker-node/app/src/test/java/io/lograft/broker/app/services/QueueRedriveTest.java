@@ -1,5 +1,6 @@
 package io.lograft.broker.app.services;
 
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import static io.lograft.broker.app.services.QueueBench.LETTERS;
 import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -210,6 +211,21 @@ final class QueueRedriveTest {
         kill(orders, 1);
 
         assertThat(redrive()).containsExactly(1L, 0L, 0L);
+    }
+
+    @Test
+    void afterTheWayBackTheLettersCanBeRedrivenAgain() {
+        kill(orders, 2);
+        redrive();
+
+        bench.run(orders, new QueuePartitionAdminOperation.Reset(UnfinishedQueueRecords.allFrom(2), true));
+        committed.clear();
+        assertThat(redrive()).as("with the stored position").containsExactly(0L, 0L, 0L);
+        committed.clear();
+        assertThat(cluster.await(bench.queues().removeRedrivePositions(QUEUE)).message())
+                .isEmpty();
+
+        assertThat(redrive()).containsExactly(2L, 0L, 0L);
     }
 
     @Test

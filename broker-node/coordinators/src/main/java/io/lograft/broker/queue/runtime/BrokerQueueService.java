@@ -204,6 +204,15 @@ public final class BrokerQueueService implements QueueOperations {
                 .thenApply(QueuePeerMessageCodec::report);
     }
 
+    @Override
+    public CompletableFuture<QueueAdminResult> removeRedrivePositions(String queue) {
+        // An older metadata version stores none.
+        CompletableFuture<AskAboutQueueResponse> removed = context.image().get().supports(Feature.BROKER_REDRIVES)
+                ? new QueueDeletion(context, queue).removePositions()
+                : CompletableFuture.completedFuture(AskAboutQueueResponse.getDefaultInstance());
+        return removed.thenApply(QueuePeerMessageCodec::report);
+    }
+
     /** The steps of a redrive, for {@link #redrive}. Only from {@link Feature#BROKER_REDRIVES} on. */
     public RedriveStepExecutor redriveSteps(String queue, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
         return new ClusterRedriveStepExecutor(context, queue, barrier, group);

@@ -94,7 +94,7 @@ record QueueDeletion(QueueContext context, String queue) {
                                         .build());
     }
 
-    private CompletableFuture<AskAboutQueueResponse> removePositions() {
+    CompletableFuture<AskAboutQueueResponse> removePositions() {
         return context.peers()
                 .sendToStoreWithRetries(QueuePeerMessageCodec.requestFor(queue)
                         .setChangePositions(QueuePositionsChange.newBuilder().setRemoveAll(true))

@@ -75,7 +75,7 @@ final class QueuePartitionAdminHandler {
                         "one command redrives " + QueuePartitionAdminOperation.Redrive.OFFSETS_MAX
                                 + " records at most"));
             case QueuePartitionAdminOperation.Reset reset ->
-                queue.find(partition, this::refused).ifPresent(term -> reset(term, reset.unfinished()));
+                queue.find(partition, this::refused).ifPresent(term -> reset(term, reset));
             case QueuePartitionAdminOperation.Delete delete ->
                 queue.find(partition, this::refused)
                         .ifPresent(term -> replace(term, QueueReset.newBuilder(), QueuePartitionStatus.NOT_STARTED));
@@ -122,7 +122,8 @@ final class QueuePartitionAdminHandler {
                         : QueueAdminResult.refused(why.code(), why.message()));
     }
 
-    private void reset(QueuePartitionLeadership term, UnfinishedQueueRecords asked) {
+    private void reset(QueuePartitionLeadership term, QueuePartitionAdminOperation.Reset reset) {
+        UnfinishedQueueRecords asked = reset.unfinished();
         ReplicaReadBounds view = term.partition.view();
         // The store of an older version would take the head without its pages.
         long listedEnd = term.image().supports(Feature.UNFINISHED_QUEUE_RECORDS)
@@ -134,6 +135,7 @@ final class QueuePartitionAdminHandler {
         long endOffset = Math.max(offset, view.highWatermark());
         int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
         QueueReset.Builder state = QueueReset.newBuilder()
+                .setDropsRedrives(reset.dropsRedrives())
                 .setState(ByteString.copyFrom(
                         QueueStateHeader.at(offset, epoch, queue.policy().rules())
                                 .encode()));

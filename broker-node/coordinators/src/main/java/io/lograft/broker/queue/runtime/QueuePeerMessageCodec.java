@@ -74,6 +74,7 @@ final class QueuePeerMessageCodec {
             case QueuePartitionAdminOperation.Start start -> QueuePeerCommand.Kind.KIND_START;
             case QueuePartitionAdminOperation.Reset reset -> {
                 message.setResetOffset(reset.offset())
+                        .setDropsRedrives(reset.dropsRedrives())
                         .setUnfinished(ByteString.copyFrom(reset.unfinished().encode()));
                 yield QueuePeerCommand.Kind.KIND_RESET;
             }
@@ -96,9 +97,11 @@ final class QueuePeerMessageCodec {
                     case KIND_REDRIVE -> new QueuePartitionAdminOperation.Redrive(message.getRedrivenOffsetsList());
                     case KIND_START -> new QueuePartitionAdminOperation.Start();
                     case KIND_RESET ->
-                        new QueuePartitionAdminOperation.Reset(UnfinishedQueueRecords.decode(
-                                message.getResetOffset(),
-                                message.getUnfinished().toByteArray()));
+                        new QueuePartitionAdminOperation.Reset(
+                                UnfinishedQueueRecords.decode(
+                                        message.getResetOffset(),
+                                        message.getUnfinished().toByteArray()),
+                                message.getDropsRedrives());
                     case KIND_DELETE -> new QueuePartitionAdminOperation.Delete();
                     case KIND_UNSPECIFIED, UNRECOGNIZED -> null;
                 });

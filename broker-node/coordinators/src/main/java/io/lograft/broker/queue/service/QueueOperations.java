@@ -42,6 +42,9 @@ public interface QueueOperations {
     /** Gives the queue the position of its redrives from a backup, unless it has a later one. */
     CompletableFuture<QueueAdminResult> restoreRedrive(String queue, PartitionId letters, DeadLetterPosition next);
 
+    /** Removes the queue's stored positions of redrives, so that the offsets of the group {@code QUEUE.redrive} count. */
+    CompletableFuture<QueueAdminResult> removeRedrivePositions(String queue);
+
     /** The queue's settings, with this broker's defaults. */
     QueueDeliverySettings policy(String queue);
 

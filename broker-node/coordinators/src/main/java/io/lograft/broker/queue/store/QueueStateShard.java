@@ -322,7 +322,9 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
                 .setFence(fence)
                 .setIncarnation(fence)
                 .setState(reset.getState())
-                .addAllRedriven(former.map(QueueHeadValue::getRedrivenList).orElse(List.of()))
+                .addAllRedriven(former.filter(kept -> !reset.getDropsRedrives())
+                        .map(QueueHeadValue::getRedrivenList)
+                        .orElse(List.of()))
                 .build();
         // Pages may need many batches, and count only with their head. So it follows the new ones, and precedes the
         // old.

@@ -221,6 +221,23 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
                 });
     }
 
+    @Override
+    public CompletableFuture<Void> dropRedrives(String queue, PartitionId partition, UnfinishedQueueRecords start) {
+        return queues.command(queue, partition, new QueuePartitionAdminOperation.Reset(start, true))
+                .thenAccept(GrpcMirrorTargetClusterClient::requireDone);
+    }
+
+    @Override
+    public CompletableFuture<Void> removeRedrivePositions(String queue) {
+        return queues.removeRedrivePositions(queue).thenAccept(GrpcMirrorTargetClusterClient::requireDone);
+    }
+
+    private static void requireDone(QueueAdminResult report) {
+        if (report.error() != ErrorCode.NONE) {
+            throw new RequestFailedException(report.error(), report.message());
+        }
+    }
+
     private static RequestFailedException refusal(Failure failure) {
         return new RequestFailedException(ErrorCodes.read(failure));
     }

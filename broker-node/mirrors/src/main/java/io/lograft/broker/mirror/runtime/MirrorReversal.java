@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorReversalPlan;
@@ -84,6 +85,9 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
                             new PartitionId(reversed.get(partition.topic()).topic(), partition.partition()), offset));
             done = done.thenCompose(before -> move(move.getKey(), offsets));
         }
+        for (String queue : plan.replacedQueues()) {
+            done = done.thenCompose(before -> context.peers().removeRedrivePositions(queue));
+        }
         return done;
     }
 
@@ -91,7 +95,13 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
         if (group.isQueue()) {
             Map<PartitionId, UnfinishedQueueRecords> starts = new LinkedHashMap<>();
             offsets.forEach((partition, offset) -> starts.put(partition, UnfinishedQueueRecords.allFrom(offset)));
-            return context.peers().resetQueue(group.name(), starts);
+            // Only the first reset goes through the coordinator, which refuses it while the queue has workers.
+            return context.peers()
+                    .resetQueue(group.name(), starts)
+                    .thenCompose(reset -> Futures.all(starts.keySet().stream()
+                            .map(id -> context.peers().dropRedrives(group.name(), id, starts.get(id)))
+                            .toList()))
+                    .thenApply(all -> null);
         }
         Map<PartitionId, Position> positions = new LinkedHashMap<>();
         offsets.forEach((partition, offset) -> positions.put(partition, new Position(offset, "")));

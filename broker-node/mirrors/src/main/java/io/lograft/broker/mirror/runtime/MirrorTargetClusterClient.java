@@ -55,4 +55,10 @@ public interface MirrorTargetClusterClient {
 
     /** Fails with GROUP_NOT_EMPTY if the queue has workers. */
     CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, UnfinishedQueueRecords> starts);
+
+    /** Resets a partition of a queue that has no workers, so that it also takes dead letters again that it has taken before. */
+    CompletableFuture<Void> dropRedrives(String queue, PartitionId partition, UnfinishedQueueRecords start);
+
+    /** Removes a queue's stored positions of redrives. */
+    CompletableFuture<Void> removeRedrivePositions(String queue);
 }

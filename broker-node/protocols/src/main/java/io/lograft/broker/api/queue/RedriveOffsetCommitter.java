@@ -3,6 +3,7 @@ package io.lograft.broker.api.queue;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.queue.DeadLetterPosition;
+import io.lograft.broker.queue.DeadLetterRedriveProgress;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.runtime.RedriveGroupOffsetStore;
 import io.lograft.broker.transport.PeerCalls;
@@ -77,7 +78,7 @@ public record RedriveOffsetCommitter(GroupCoordinatorService groups, PeerCalls p
     }
 
     private static String groupOf(String queue) {
-        return queue + ".redrive";
+        return DeadLetterRedriveProgress.groupOf(queue);
     }
 
     /**

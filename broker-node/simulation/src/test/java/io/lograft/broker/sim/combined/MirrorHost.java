@@ -227,6 +227,16 @@ final class MirrorHost implements MirrorTargetClusterClient {
         return overGrpc().resetQueue(queue, starts);
     }
 
+    @Override
+    public CompletableFuture<Void> dropRedrives(String queue, PartitionId partition, UnfinishedQueueRecords start) {
+        return overGrpc().dropRedrives(queue, partition, start);
+    }
+
+    @Override
+    public CompletableFuture<Void> removeRedrivePositions(String queue) {
+        return overGrpc().removeRedrivePositions(queue);
+    }
+
     private MirrorTargetClusterClient overGrpc() {
         return new GrpcMirrorTargetClusterClient(
                 broker.groups(), broker.queues(), broker.process().member().peers());
