@@ -73,16 +73,18 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<List<MirrorLocalOffsets.Group>> groups(BrokerId broker) {
+    public CompletableFuture<ListedGroups> groups(BrokerId broker) {
         return call(
                         new LeaderLookupResult.Found(broker),
                         GroupServiceGrpc.getListGroupsMethod(),
                         ListGroupsRequest.getDefaultInstance(),
                         GROUP_MS)
-                .thenApply(response -> response.getGroupsList().stream()
-                        .map(group -> new MirrorLocalOffsets.Group(
-                                group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
-                        .toList());
+                .thenApply(response -> new ListedGroups(
+                        response.getGroupsList().stream()
+                                .map(group -> new MirrorLocalOffsets.Group(
+                                        group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
+                                .toList(),
+                        response.getLeaderEpochsMap()));
     }
 
     @Override
@@ -217,6 +219,23 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
                         }
                     }
                 });
+    }
+
+    @Override
+    public CompletableFuture<Void> dropRedrives(String queue, PartitionId partition, UnfinishedQueueRecords start) {
+        return queues.command(queue, partition, new QueuePartitionAdminOperation.Reset(start, true))
+                .thenAccept(GrpcMirrorTargetClusterClient::requireDone);
+    }
+
+    @Override
+    public CompletableFuture<Void> removeRedrivePositions(String queue) {
+        return queues.removeRedrivePositions(queue).thenAccept(GrpcMirrorTargetClusterClient::requireDone);
+    }
+
+    private static void requireDone(QueueAdminResult report) {
+        if (report.error() != ErrorCode.NONE) {
+            throw new RequestFailedException(report.error(), report.message());
+        }
     }
 
     private static RequestFailedException refusal(Failure failure) {

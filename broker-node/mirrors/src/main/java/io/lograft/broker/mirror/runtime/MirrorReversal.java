@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorReversalPlan;
@@ -33,20 +34,25 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
         return new MirrorSourceTopicAdmin(mirror, source, reversed().keySet())
                 .offsets(view, Edge.LOG_START)
                 .thenCompose(starts -> MirrorOffsetSync.groups(mirror, source, view)
-                        .thenApply(groups -> new MirrorReversalPlan.Source(groups, starts)));
+                        .thenApply(groups -> new MirrorReversalPlan.Source(groups, starts, topics.gaps())));
     }
 
-    CompletableFuture<MirrorReversalPlan> plan(MirrorReversalPlan.Source source) {
+    /** {@code sharedTopics} had no records of their own, if they have been deleted here. */
+    CompletableFuture<MirrorReversalPlan> plan(MirrorReversalPlan.Source source, Set<String> sharedTopics) {
         SortedMap<String, MirrorTopicPlan.Reverse> reversed = reversed();
         MirrorLocalOffsetReader reader = new MirrorLocalOffsetReader(context, reversed.keySet());
         return reader.edges(Edge.HIGH_WATERMARK).thenCombine(reader.read(), (ends, offsets) -> {
             Set<String> deleted = new TreeSet<>(topics.deletedOrigins());
-            ends.forEach((partition, end) -> {
-                if (!reversed.get(partition.topic()).keeps(partition.partition(), end)) {
-                    deleted.add(partition.topic());
+            boolean givesUpRecords = !sharedTopics.containsAll(deleted);
+            for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+                MirrorTopicPlan.Reverse topic = reversed.get(end.getKey().topic());
+                boolean hasOwnRecords = topic.hasOwnRecords(end.getKey().partition(), end.getValue());
+                givesUpRecords |= hasOwnRecords;
+                if (hasOwnRecords || topic.mayMissTombstones()) {
+                    deleted.add(end.getKey().topic());
                 }
-            });
-            return MirrorReversalPlan.of(new MirrorReversalPlan.Here(offsets, deleted), source);
+            }
+            return MirrorReversalPlan.of(new MirrorReversalPlan.Here(offsets, deleted, givesUpRecords), source);
         });
     }
 
@@ -79,6 +85,9 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
                             new PartitionId(reversed.get(partition.topic()).topic(), partition.partition()), offset));
             done = done.thenCompose(before -> move(move.getKey(), offsets));
         }
+        for (String queue : plan.replacedQueues()) {
+            done = done.thenCompose(before -> context.peers().removeRedrivePositions(queue));
+        }
         return done;
     }
 
@@ -86,7 +95,13 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
         if (group.isQueue()) {
             Map<PartitionId, UnfinishedQueueRecords> starts = new LinkedHashMap<>();
             offsets.forEach((partition, offset) -> starts.put(partition, UnfinishedQueueRecords.allFrom(offset)));
-            return context.peers().resetQueue(group.name(), starts);
+            // Only the first reset goes through the coordinator, which refuses it while the queue has workers.
+            return context.peers()
+                    .resetQueue(group.name(), starts)
+                    .thenCompose(reset -> Futures.all(starts.keySet().stream()
+                            .map(id -> context.peers().dropRedrives(group.name(), id, starts.get(id)))
+                            .toList()))
+                    .thenApply(all -> null);
         }
         Map<PartitionId, Position> positions = new LinkedHashMap<>();
         offsets.forEach((partition, offset) -> positions.put(partition, new Position(offset, "")));
