@@ -58,6 +58,11 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     /** When each part was last copied in full, or else when this broker took over. */
     private final Map<String, Long> copiedAtMs = new ConcurrentSkipListMap<>();
 
+    /** When the offsets were last read, and last committed as far as the records allow, without an error. */
+    private volatile long lastReadMs;
+
+    private volatile long lastCommitMs;
+
     private volatile Offsets offsets = new Offsets(OptionalLong.empty(), 0, List.of());
 
     /** The selected topics that the mirror is not going to create. No offset waits for them. */
@@ -78,6 +83,8 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         this.topicsAtMs = nowMs();
         this.readAtMs = topicsAtMs;
         this.accessAtMs = topicsAtMs;
+        this.lastReadMs = topicsAtMs;
+        this.lastCommitMs = topicsAtMs;
         Stream.of(OFFSETS, TOPICS, ACCESS).forEach(part -> copiedAtMs.put(part, topicsAtMs));
     }
 
@@ -103,6 +110,16 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         SortedMap<String, Long> ages = new TreeMap<>();
         copiedAtMs.forEach((part, atMs) -> ages.put(part, nowMs() - atMs));
         return ages;
+    }
+
+    /**
+     * Returns for how long each part has not been synced without an error. Offsets that only wait for their records count as
+     * synced, because their age is the mirror's lag. Any thread.
+     */
+    SortedMap<String, Long> sinceSuccessMs() {
+        SortedMap<String, Long> durations = agesMs();
+        durations.put(OFFSETS, nowMs() - Math.min(lastReadMs, lastCommitMs));
+        return durations;
     }
 
     @Override
@@ -170,6 +187,7 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         start(
                 () -> offsetSync.read(this::isOrWillBeMirrored).thenRun(() -> {
                     readNotes = List.of();
+                    lastReadMs = nowMs();
                     commitAtMs = Math.min(commitAtMs, nowMs() + COMMIT_DELAY_MS);
                 }),
                 error -> readNotes = List.of("the groups' offsets are not copied now: " + error),
@@ -189,7 +207,8 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     private void commitOffsets() {
         start(
                 () -> MirrorStatusSnapshot.of(context, mirror.name())
-                        .thenComposeAsync(collected -> commitOffsets(collected.copies()), loop),
+                        .thenComposeAsync(collected -> commitOffsets(collected.copies()), loop)
+                        .thenRun(() -> lastCommitMs = nowMs()),
                 error -> {
                     List<String> notes = List.of("the groups' offsets are not copied now: " + error);
                     offsets = new Offsets(offsets.readAtMs(), offsets.groupCount(), notes);

@@ -314,7 +314,7 @@ public final class MirrorRuntime implements AutoCloseable {
                 context.settings().topicsInterval().toMillis(),
                 context.settings().offsetsInterval().toMillis());
         Map<String, Map<String, Long>> byMirror = new TreeMap<>();
-        syncers.forEach((mirror, sync) -> sync.agesMs()
+        syncers.forEach((mirror, sync) -> sync.sinceSuccessMs()
                 .forEach((part, ageMs) -> byMirror.computeIfAbsent(mirror.name(), first -> new TreeMap<>())
                         .put(part, ageMs - intervalMs)));
         return byMirror;
