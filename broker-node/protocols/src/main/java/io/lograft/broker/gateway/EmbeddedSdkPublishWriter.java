@@ -122,6 +122,9 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
 
     @Override
     public void close() {
+        if (isNamed) {
+            forwarded.abort();
+        }
         closer.run();
     }
 }

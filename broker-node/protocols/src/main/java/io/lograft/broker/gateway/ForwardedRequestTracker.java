@@ -20,6 +20,7 @@ final class ForwardedRequestTracker {
 
     private final UnservedRequestTracker tracker;
     private final AtomicInteger trackedCount = new AtomicInteger();
+    private volatile boolean isAborted;
 
     ForwardedRequestTracker(UnservedRequestTracker tracker) {
         this.tracker = tracker;
@@ -28,6 +29,11 @@ final class ForwardedRequestTracker {
     /** Returns a tracker with a sample of its own, for one stream of records. */
     ForwardedRequestTracker forStream() {
         return new ForwardedRequestTracker(tracker);
+    }
+
+    /** Ignores this stream's failures from now on, because its end makes its records in flight fail. */
+    void abort() {
+        isAborted = true;
     }
 
     /** Sends a record, whose outcome {@code send} must give to the callback that it gets. */
@@ -43,6 +49,8 @@ final class ForwardedRequestTracker {
                 trackedCount.decrementAndGet();
                 if (failure == null) {
                     request.served();
+                } else if (isAborted) {
+                    request.dropped();
                 } else {
                     request.refused(failure.failure());
                 }

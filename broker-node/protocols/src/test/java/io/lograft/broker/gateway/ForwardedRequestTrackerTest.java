@@ -50,4 +50,20 @@ class ForwardedRequestTrackerTest {
 
         assertThat(unserved.unserved()).isEmpty();
     }
+
+    @Test
+    void recordsThatFailBecauseTheirStreamEndsAreNotTheClustersFault() {
+        LograftException closed = new LograftException(ErrorCode.UNAVAILABLE, "the producer is closed");
+        ForwardedRequestTracker stream = forwarded.forStream();
+        List<SendCallback> inFlight = new ArrayList<>();
+        stream.write("orders", inFlight::add, (written, failure) -> {});
+
+        stream.abort();
+        inFlight.getFirst().onCompletion(null, closed);
+        nowMs = 5_000;
+        assertThat(unserved.unserved()).isEmpty();
+
+        forwarded.write("orders", sent -> sent.onCompletion(null, closed), (written, failure) -> {});
+        assertThat(unserved.unserved()).as("another stream's failure").hasSize(1);
+    }
 }
