@@ -64,7 +64,8 @@ final class ObservationFindings {
                                 UNSERVED_MIN,
                                 "keeps refusing clients",
                                 "raise that limit or the heap, or fix the client that the broker's log names");
-                    case RETENTION_BEHIND -> new Rule(Duration.ofMinutes(10), "is %s behind", "");
+                    // After a jump, a broker distrusts its clock for 10 minutes.
+                    case RETENTION_BEHIND -> new Rule(Duration.ofMinutes(15), "is %s behind", "");
                     case COMPACTION_BEHIND -> new Rule(Duration.ofHours(1), "is %s behind", SEE_LOG);
                     case SCRUB_BEHIND ->
                         new Rule(

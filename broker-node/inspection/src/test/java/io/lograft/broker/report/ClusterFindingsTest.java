@@ -60,7 +60,7 @@ class ClusterFindingsTest {
         "BROKER_SILENT, 15",
         "LIMIT_REFUSING, 15",
         "MIRROR_STALLED, 300",
-        "RETENTION_BEHIND, 600",
+        "RETENTION_BEHIND, 900",
         "COMPACTION_BEHIND, 3600"
     })
     void anObservationMakesTheClusterUnhealthyOnceItHasLasted(Problem kind, long seconds) {
