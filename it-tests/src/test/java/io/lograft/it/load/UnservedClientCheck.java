@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -78,40 +78,42 @@ public final class UnservedClientCheck implements AutoCloseable {
         if (times.values().stream().allMatch(known -> nowNs - known.sinceNs() < LOOK_AFTER_NS)) {
             return;
         }
-        Optional<Answer> answer = ask();
+        Answer answer = ask();
         for (Wait wait : current) {
             Times known = times.get(wait);
-            if (answer.stream().allMatch(found -> found.names(wait.partition()))) {
+            if (answer.names().test(wait.partition())) {
                 times.put(wait, new Times(known.sinceNs(), nowNs));
             } else if (nowNs - known.unnamedSinceNs() >= UNSERVED_MAX.toNanos()) {
                 throw new AssertionError(wait.what() + " has waited at " + topic + "-" + wait.partition() + " for "
                         + TimeUnit.NANOSECONDS.toSeconds(nowNs - known.sinceNs())
                         + " s, and no finding names that partition; cluster health says "
-                        + answer.orElseThrow().findings().sentences());
+                        + answer.text());
             }
         }
     }
 
-    /** Returns empty if the cluster does not answer, which makes {@code cluster health} fail too. */
-    private Optional<Answer> ask() {
+    private Answer ask() {
         try {
             TopicDescription described = cluster.admin().describeTopic(topic);
-            return Optional.of(
-                    new Answer(described, new ClusterFindingsCollector(cluster.admin()).ofTopics(List.of(described))));
-        } catch (LograftException unanswered) {
-            return Optional.empty();
+            ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofTopics(List.of(described));
+            return new Answer(
+                    partition -> names(findings, described, partition),
+                    findings.sentences().toString());
+        } catch (LograftException failed) {
+            // A cluster that does not answer fails "cluster health" too. A denial or a fault of the call names nothing.
+            return new Answer(_ -> failed.code().isRetriable(), failed.failure().toString());
         }
     }
 
-    private record Answer(TopicDescription topic, ClusterFindings findings) {
-        /** {@code cluster health} must fail, and {@code partition explain} must have a reason. */
-        boolean names(int number) {
-            int leader = topic.partitions().get(number).leader();
-            return !findings.problems().isEmpty()
-                    && findings.affecting(new TopicPartition(topic.name(), number), leader).stream()
-                            .anyMatch(finding -> !finding.kind().isNote());
-        }
+    /** {@code cluster health} must fail, and {@code partition explain} must have a reason. */
+    private static boolean names(ClusterFindings findings, TopicDescription described, int partition) {
+        int leader = described.partitions().get(partition).leader();
+        return !findings.problems().isEmpty()
+                && findings.affecting(new TopicPartition(described.name(), partition), leader).stream()
+                        .anyMatch(finding -> !finding.kind().isNote());
     }
+
+    private record Answer(IntPredicate names, String text) {}
 
     @Override
     public void close() {
