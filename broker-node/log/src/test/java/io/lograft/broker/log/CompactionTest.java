@@ -263,6 +263,32 @@ final class CompactionTest {
         assertThat(offsets(harness)).containsExactly(2L);
     }
 
+    /** The age of the backlog is what the finding COMPACTION_BEHIND reports. */
+    @Test
+    void aLogThatIsPausedOrWaitsForAnotherReplicaIsNoBacklog() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        PeerCompaction peers = harness.log.peerCompaction();
+        peers.enable();
+        append(harness, Compactions.batch("a", "1", "a", null, "b", "1"));
+        roll(harness);
+        assertThat(isDue(harness)).isTrue();
+
+        harness.log.reconfigure(CONFIG.withCleanup(CONFIG.cleanup().paused()));
+        assertThat(harness.log.compactionPlan(3, nowMs)).isEmpty();
+
+        harness.log.reconfigure(CONFIG);
+        compact(harness);
+        nowMs += TOMBSTONE_MS;
+        peers.answered(Map.of(new BrokerId(2), OptionalLong.of(1)), nowMs);
+        compact(harness);
+        for (int hours = 0; hours < 3; hours++) {
+            nowMs += Duration.ofHours(1).toMillis();
+            peers.answered(Map.of(new BrokerId(2), OptionalLong.of(1)), nowMs);
+            assertThat(isDue(harness)).isFalse();
+        }
+        assertThat(offsets(harness)).as("the tombstone still waits").containsExactly(1L, 2L);
+    }
+
     @Test
     void aReplicaClosesItsSegmentAndCompactsWhenAnotherWaitsForIt() throws IOException {
         LogHarness harness = harness(CONFIG.withCleanup(new CleanupConfig(

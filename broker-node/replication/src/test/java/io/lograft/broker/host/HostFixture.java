@@ -61,7 +61,7 @@ import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
 final class HostFixture implements LogDirectoryControllerLink, ReplicaControllerPort {
-    static final DirectoryReplicaHost.Settings SETTINGS = settings(() -> true);
+    static final DirectoryReplicaHost.Settings SETTINGS = settings(() -> true, () -> true);
     static final BrokerId SELF = new BrokerId(1);
     static final long BROKER_EPOCH = 5;
 
@@ -81,6 +81,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
     };
     ClusterImage image = ClusterImage.empty();
     boolean allowsJournal = true;
+    boolean isClockSound = true;
     EventLoop metadataLoop;
     LocalReplicaRegistry registry;
     ReplicationServer followers;
@@ -189,7 +190,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         DirectoryReplicaHost.Setup setup = new DirectoryReplicaHost.Setup(
                 threads.loops("partition", 1, world.clock()),
                 threads,
-                settings(() -> allowsJournal),
+                settings(() -> allowsJournal, () -> isClockSound),
                 DirectoryReplicaHost.CoreFactory.PLAIN);
         for (LockedLogDirectory storage : storages.opened()) {
 
@@ -219,11 +220,11 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         pass(0);
     }
 
-    private static DirectoryReplicaHost.Settings settings(BooleanSupplier allowsJournal) {
+    private static DirectoryReplicaHost.Settings settings(BooleanSupplier allowsJournal, BooleanSupplier isClockSound) {
         return new DirectoryReplicaHost.Settings(
                 ReplicaSettings.DEFAULT.withReadsFromFollowers(),
                 2,
-                new RetentionSchedule(300_000, () -> true),
+                new RetentionSchedule(300_000, isClockSound),
                 new JournalFlushBatcher.Settings(new JournalConfig(1 << 20), allowsJournal));
     }
 

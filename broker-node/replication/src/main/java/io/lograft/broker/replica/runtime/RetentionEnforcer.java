@@ -93,9 +93,11 @@ final class RetentionEnforcer {
     /** Applies the retention policy, once in each interval. */
     void tick(PartitionReplica replica, PartitionLog log) {
         long nowMs = partition.loop().clock().nowMs();
-        blockedReason = isClockSound() || localRetentionMs(config, remote) < 0
-                ? overdue.blockedReason()
-                : "the broker cannot trust its clock";
+        if (localRetentionMs(config, remote) < 0) {
+            blockedReason = "";
+        } else {
+            blockedReason = isClockSound() ? overdue.blockedReason() : "the broker cannot trust its clock";
+        }
         if (blockedReason.isEmpty()) {
             unblockedMs = nowMs;
         }
