@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
@@ -334,13 +335,7 @@ public final class ClusterImage {
 
     /** Number of partitions that have a leader, but too few replicas in sync to commit; walks over all partitions. */
     public int belowMinimumCount() {
-        int count = 0;
-        for (TopicImage topic : topics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                count += topic.isBelowMinimum(partition) ? 1 : 0;
-            }
-        }
-        return count;
+        return countInTopics(TopicImage::isBelowMinimum);
     }
 
     /** Number of partitions whose present leader was elected uncleanly; walks over all partitions. */
@@ -357,10 +352,15 @@ public final class ClusterImage {
     }
 
     private int count(Predicate<PartitionImage> condition) {
+        return countInTopics((topic, partition) -> condition.test(partition));
+    }
+
+    /** Leaves out the topics of probes, whose troubles only the probe reports. */
+    private int countInTopics(BiPredicate<TopicImage, PartitionImage> condition) {
         int count = 0;
         for (TopicImage topic : topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                count += condition.test(partition) ? 1 : 0;
+                count += condition.test(topic, partition) && !topic.isProbe() ? 1 : 0;
             }
         }
         return count;

@@ -12,6 +12,7 @@ import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ProbeTopicNames;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,31 @@ final class ClusterImageTest {
         assertThat(image.underReplicatedCount()).isZero();
         assertThat(changed.underReplicatedCount()).isEqualTo(1);
         assertThat(changed.offlineCount()).isEqualTo(1);
+    }
+
+    @Test
+    void thePartitionsOfAProbeAreNotCountedAsTroubled() {
+        TopicId probe = new TopicId(77, 77);
+        String name = ProbeTopicNames.of(new BrokerId(1), probe);
+        PartitionRecord good = partition(probe, 0);
+        ClusterImage changed = image.apply(
+                6,
+                List.of(
+                        new MetadataRecord.TopicRecord(probe, name, 1, FlushMode.COMMIT, new TreeMap<>(), true),
+                        new PartitionRecord(
+                                good.id(),
+                                good.replicas(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                -1,
+                                3,
+                                9,
+                                -1,
+                                Optional.empty())));
+        assertThat(changed.partitionCount()).isEqualTo(image.partitionCount() + 1);
+        assertThat(changed.underReplicatedCount()).isZero();
+        assertThat(changed.offlineCount()).isZero();
     }
 
     @Test

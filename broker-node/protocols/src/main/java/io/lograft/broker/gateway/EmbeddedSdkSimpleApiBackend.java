@@ -164,7 +164,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     @Override
     public Written write(ProducerRecord record) {
         checkOpen();
-        return forwarded.call(ForwardedRequestTracker.writes(record.topic()), () -> writeAndWait(record));
+        return forwarded.writeAndWait(record.topic(), () -> writeAndWait(record));
     }
 
     private Written writeAndWait(ProducerRecord record) {
@@ -200,7 +200,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
         try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
             List<TopicPartition> only = List.of(partition);
             long logStart = forwarded
-                    .call(ForwardedRequestTracker.lookups(partition), () -> consumer.beginningOffsets(only))
+                    .lookUp(partition, () -> consumer.beginningOffsets(only))
                     .get(partition);
             long end = consumer.endOffsets(only).get(partition);
             // An offset behind the start of an open transaction exists, and its reader waits for that transaction.

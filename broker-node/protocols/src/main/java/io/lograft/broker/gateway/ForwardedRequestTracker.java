@@ -4,6 +4,7 @@ import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.client.LograftException;
 import io.lograft.client.SendCallback;
+import io.lograft.model.ProbeTopicNames;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Tracks the writes and reads that a broker sends to leaders for clients of the simple API and of HTTP. A leader cannot
- * report the requests that never reach it. Thread-safe.
+ * report the requests that never reach it. A probe reports its own failures, so its topic is left out. Thread-safe.
  */
 final class ForwardedRequestTracker {
     /** Bounds the cost for a fast stream. Records that are stuck keep their places, so a sample finds them. */
@@ -38,7 +39,7 @@ final class ForwardedRequestTracker {
 
     /** Sends a record, whose outcome {@code send} must give to the callback that it gets. */
     void write(String topic, Consumer<SendCallback> send, SendCallback callback) {
-        if (trackedCount.get() >= TRACKED_RECORDS_MAX) {
+        if (trackedCount.get() >= TRACKED_RECORDS_MAX || ProbeTopicNames.matches(topic)) {
             send.accept(callback);
             return;
         }
@@ -63,8 +64,20 @@ final class ForwardedRequestTracker {
         }
     }
 
-    /** Runs a call that waits for the cluster alone. */
-    <T> T call(Flow flow, Supplier<T> call) {
+    /** Runs a write that waits for the cluster alone. */
+    <T> T writeAndWait(String topic, Supplier<T> write) {
+        return call(topic, writes(topic), write);
+    }
+
+    /** Runs an offset lookup that waits for the cluster alone. */
+    <T> T lookUp(TopicPartition partition, Supplier<T> lookup) {
+        return call(partition.topic(), flow("offset lookups in " + partition), lookup);
+    }
+
+    private <T> T call(String topic, Flow flow, Supplier<T> call) {
+        if (ProbeTopicNames.matches(topic)) {
+            return call.get();
+        }
         UnservedRequestTracker.Request request = tracker.begin(flow);
         try {
             T result = call.get();
@@ -80,15 +93,13 @@ final class ForwardedRequestTracker {
 
     /** Records that a consumer keeps retrying a partition. */
     void readFails(TopicPartition partition, LograftException failure) {
-        tracker.refused(flow("reads of " + partition), failure.failure());
+        if (!ProbeTopicNames.matches(partition.topic())) {
+            tracker.refused(flow("reads of " + partition), failure.failure());
+        }
     }
 
-    static Flow writes(String topic) {
+    private static Flow writes(String topic) {
         return flow("writes to topic " + topic);
-    }
-
-    static Flow lookups(TopicPartition partition) {
-        return flow("offset lookups in " + partition);
     }
 
     private static Flow flow(String requests) {

@@ -102,7 +102,7 @@ public final class BrokerHealthObserver {
         Map<PartitionId, TopicPartition> names = new HashMap<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                if (partition.isLedBy(self)) {
+                if (partition.isLedBy(self) && !topic.isProbe()) {
                     names.put(
                             new PartitionId(topic.id(), partition.partition()),
                             new TopicPartition(topic.name(), partition.partition()));
@@ -113,7 +113,9 @@ public final class BrokerHealthObserver {
     }
 
     private void observeReplica(ClusterImage image, ReplicaRuntime replica, HealthObservations observations) {
-        if (replica.isSealed() || replica.isStopped()) {
+        if (replica.isSealed()
+                || replica.isStopped()
+                || image.topic(replica.id().topic()).filter(TopicImage::isProbe).isPresent()) {
             return;
         }
         Optional<TopicPartition> name = Optional.of(replica.topicPartition());
@@ -146,6 +148,7 @@ public final class BrokerHealthObserver {
         ClusterImage image = metadata.get();
         return damage.get().stream()
                 .flatMap(place -> image.topic(place.id().topic()).stream()
+                        .filter(topic -> !topic.isProbe())
                         .map(topic -> DamagedReplica.newBuilder()
                                 .setTopic(topic.name())
                                 .setPartition(place.id().partition())

@@ -36,6 +36,7 @@ public final class KafkaUnreachableLeaderFinder {
 
     private static boolean isLeader(BrokerId broker, ClusterImage image) {
         return image.topics().stream()
+                .filter(topic -> !topic.isProbe())
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> partition.isLedBy(broker));
     }

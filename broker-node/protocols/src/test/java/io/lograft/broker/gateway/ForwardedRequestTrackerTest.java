@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.LograftException;
 import io.lograft.client.SendCallback;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ProbeTopicNames;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -65,5 +69,21 @@ class ForwardedRequestTrackerTest {
 
         forwarded.write("orders", sent -> sent.onCompletion(null, closed), (written, failure) -> {});
         assertThat(unserved.unserved()).as("another stream's failure").hasSize(1);
+    }
+
+    @Test
+    void theRequestsOfAProbeAreLeftOut() {
+        String probe = ProbeTopicNames.of(new BrokerId(1), new TopicId(7, 8));
+        LograftException away = new LograftException(ErrorCode.UNAVAILABLE, "no leader answers");
+        forwarded.write(probe, sent -> sent.onCompletion(null, away), (written, failure) -> {});
+        forwarded.readFails(new TopicPartition(probe, 0), away);
+        assertThatThrownBy(() -> forwarded.writeAndWait(probe, () -> {
+                    throw away;
+                }))
+                .isSameAs(away);
+        assertThat(unserved.unserved()).isEmpty();
+
+        forwarded.readFails(new TopicPartition(ProbeTopicNames.PREFIX + "s", 0), away);
+        assertThat(unserved.unserved()).as("a user's topic").hasSize(1);
     }
 }

@@ -93,7 +93,9 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                         .replicas()
                         .forEach(replica -> replicas.merge(replica.broker().value(), 1, Integer::sum));
                 leaders.merge(partition.leader(), 1, Integer::sum);
-                addExamples(response, topic, partition);
+                if (!topic.isProbe()) {
+                    addExamples(response, topic, partition);
+                }
             }
         }
         for (BrokerImage broker : image.brokers().values()) {
