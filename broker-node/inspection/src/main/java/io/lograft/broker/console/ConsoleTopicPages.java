@@ -14,6 +14,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionMoveProgress;
 import io.lograft.broker.report.PartitionStateWords;
 import io.lograft.broker.report.SentinelOptionals;
+import io.lograft.broker.report.TopicImageDescriber;
 import io.lograft.broker.report.TransactionJson;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
@@ -22,18 +23,14 @@ import io.lograft.client.TopicDescription;
 import io.lograft.client.TransactionDescription;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.model.Problem;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -103,33 +100,40 @@ final class ConsoleTopicPages {
         Operations.ClusterLoad load = admin.operations().load();
         Map<String, Operations.Load> byTopic = new HashMap<>();
         load.partitions().forEach((partition, its) -> byTopic.merge(partition.topic(), its, Operations.Load::plus));
-        ClusterFindings findings = new ClusterFindingsCollector(admin).ofTopics(List.of());
-        Map<String, List<Problem>> observed = findings.ofPartitions()
-                .collect(Collectors.groupingBy(
-                        finding -> finding.partition().orElseThrow().topic(),
-                        Collectors.mapping(ClusterFinding::kind, Collectors.toList())));
-        Function<TopicImage, String> states = topic -> state(topic, observed.getOrDefault(topic.name(), List.of()));
-        ToDoubleFunction<Listed> weight = switch (query.text("sort")) {
-            case "size" -> listed -> (double) listed.load().sizeBytes();
-            case "records" -> listed -> (double) listed.load().offsetCount();
-            case "written" -> listed -> listed.load().producedBytesRate();
-            case "read" -> listed -> listed.load().fetchedBytesRate();
-            case "trouble" -> listed -> states.apply(listed.topic()).equals("ok") ? 0 : 1;
-            default -> listed -> listed.topic().internal() ? 0 : 1;
-        };
-        List<Listed> topics = image.topicIdsByName().entrySet().stream()
+        List<Listed> listed = image.topicIdsByName().entrySet().stream()
                 .filter(named -> query.matchesFilter(named.getKey()) && caller.maySee(named.getKey()))
                 .map(named -> new Listed(
                         image.topic(named.getValue()).orElseThrow(),
                         byTopic.getOrDefault(named.getKey(), Operations.Load.NONE)))
-                .sorted(Comparator.comparingDouble(weight).reversed())
                 .toList();
+        boolean isByTrouble = query.text("sort").equals("trouble");
+        List<Listed> byLoad = isByTrouble ? listed : sorted(listed, loadWeight());
+        Map<String, String> states = states(isByTrouble ? listed : query.onPage(byLoad));
+        List<Listed> topics = isByTrouble
+                ? sorted(listed, one -> states.get(one.topic().name()).equals("ok") ? 0 : 1)
+                : byLoad;
         return new TopicList(
-                query.page(topics, listed -> row(listed.topic(), states.apply(listed.topic()), listed.load())),
+                query.page(topics, one -> row(one.topic(), states.get(one.topic().name()), one.load())),
                 load.silentBrokers(),
                 request.denial(),
                 caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of(),
                 request.denial(Operation.ALTER, Resource.CLUSTER));
+    }
+
+    private ToDoubleFunction<Listed> loadWeight() {
+        return switch (query.text("sort")) {
+            case "size" -> listed -> (double) listed.load().sizeBytes();
+            case "records" -> listed -> (double) listed.load().offsetCount();
+            case "written" -> listed -> listed.load().producedBytesRate();
+            case "read" -> listed -> listed.load().fetchedBytesRate();
+            default -> listed -> listed.topic().internal() ? 0 : 1;
+        };
+    }
+
+    private static List<Listed> sorted(List<Listed> topics, ToDoubleFunction<Listed> weight) {
+        return topics.stream()
+                .sorted(Comparator.comparingDouble(weight).reversed())
+                .toList();
     }
 
     private static ListedTopic row(TopicImage topic, String state, Operations.Load load) {
@@ -157,19 +161,20 @@ final class ConsoleTopicPages {
                 .toList();
     }
 
-    /** Describing all topics for the findings would cost too much, so their replicas' state comes from the image. */
-    private static String state(TopicImage topic, List<Problem> observed) {
-        List<Problem> kinds = new ArrayList<>(observed);
-        if (!topic.partitions().stream().allMatch(PartitionImage::hasLeader)) {
-            kinds.add(Problem.OFFLINE);
-        }
-        if (topic.partitions().stream().anyMatch(topic::isBelowMinimum)) {
-            kinds.add(Problem.BELOW_MINIMUM);
-        }
-        if (topic.partitions().stream().anyMatch(PartitionImage::isUnderReplicated)) {
-            kinds.add(Problem.UNDER_REPLICATED);
-        }
-        return PartitionStateWords.of(kinds);
+    /** Returns the state of each topic by its name. The descriptions come from the image, which costs no request. */
+    private Map<String, String> states(List<Listed> topics) {
+        List<TopicDescription> described = topics.stream()
+                .map(listed -> TopicImageDescriber.describe(listed.topic()))
+                .toList();
+        ClusterFindings findings = new ClusterFindingsCollector(admin).ofTopics(described);
+        return described.stream().collect(Collectors.toMap(TopicDescription::name, topic -> state(topic, findings)));
+    }
+
+    private static String state(TopicDescription topic, ClusterFindings findings) {
+        return PartitionStateWords.of(topic.partitions().stream()
+                .flatMap(partition -> findings.ofPartition(topic, partition).stream())
+                .map(ClusterFinding::kind)
+                .toList());
     }
 
     TopicPage topic() {
@@ -186,10 +191,7 @@ final class ConsoleTopicPages {
                         ? admin.operations().topicSettings(topic.name())
                         : List.of(),
                 recordCount(topic),
-                PartitionStateWords.of(topic.partitions().stream()
-                        .flatMap(partition -> states.ofPartition(topic, partition).stream())
-                        .map(ClusterFinding::kind)
-                        .toList()),
+                state(topic, states),
                 new TopicDenials(
                         request.denial(Operation.WRITE, resource),
                         request.denial(Operation.ALTER_CONFIGS, resource),

@@ -2,6 +2,7 @@ package io.lograft.broker.report;
 
 import io.lograft.client.ClusterHealth;
 import io.lograft.client.TopicDescription;
+import io.lograft.model.ProbeTopicNames;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import java.time.Instant;
@@ -48,6 +49,9 @@ public final class ClusterFindings {
         List<ClusterFinding> all = new ArrayList<>(ClusterHealthDescriber.findings(health));
         all.addAll(DamagedReplicaFindings.of(health, snapshot.topics()));
         for (TopicDescription topic : snapshot.topics()) {
+            if (ProbeTopicNames.matches(topic.name())) {
+                continue;
+            }
             topic.partitions()
                     .forEach(partition ->
                             all.addAll(PartitionFindings.of(topic, partition, health.cluster(), snapshot.fencing())));
@@ -101,11 +105,6 @@ public final class ClusterFindings {
 
     public List<ClusterFinding> ofPartition(TopicDescription topic, TopicDescription.Partition partition) {
         return ofPartition(new TopicPartition(topic.name(), partition.number()));
-    }
-
-    /** Returns the findings about all partitions. */
-    public Stream<ClusterFinding> ofPartitions() {
-        return byPartition.values().stream().flatMap(List::stream);
     }
 
     /** Returns the findings about a partition, and the problems of its leader and of the controller. */

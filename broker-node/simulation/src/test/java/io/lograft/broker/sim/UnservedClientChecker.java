@@ -5,15 +5,13 @@ import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.HealthSnapshot;
+import io.lograft.broker.report.TopicImageDescriber;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.client.ClusterHealth;
-import io.lograft.client.TopicDescription;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -139,7 +137,7 @@ public final class UnservedClientChecker {
         return ClusterFindings.of(new HealthSnapshot(
                 Instant.ofEpochMilli(SimMachine.rightTimeMs(world)),
                 ClusterHealth.of(mistake.apply(snapshot.build())),
-                image.topics().stream().map(UnservedClientChecker::describe).toList()));
+                image.topics().stream().map(TopicImageDescriber::describe).toList()));
     }
 
     private static BrokerHealthObserver observer(SimProcess process) {
@@ -149,41 +147,6 @@ public final class UnservedClientChecker {
                 process.member().registry(),
                 process.member().repairs()::damaged,
                 process.machine().clock());
-    }
-
-    private static TopicDescription describe(TopicImage topic) {
-        return new TopicDescription(
-                topic.name(),
-                topic.id(),
-                topic.partitions().stream().map(UnservedClientChecker::describe).toList(),
-                topic.ownSettings(),
-                topic.internal());
-    }
-
-    private static TopicDescription.Partition describe(PartitionImage partition) {
-        return new TopicDescription.Partition(
-                partition.partition(),
-                partition.leader(),
-                partition.leaderEpoch(),
-                partition.partitionEpoch(),
-                numbers(partition.replicaIds()),
-                numbers(partition.isr()),
-                numbers(partition.eligible()),
-                partition.lastUncleanEpoch(),
-                Optional.empty(),
-                partition
-                        .reassignment()
-                        .map(move -> new TopicDescription.Reassignment(
-                                partition.formerReplicas().stream()
-                                        .map(replica -> replica.broker().value())
-                                        .toList(),
-                                numbers(move.target()),
-                                0)),
-                List.of());
-    }
-
-    private static List<Integer> numbers(List<BrokerId> ids) {
-        return ids.stream().map(BrokerId::value).toList();
     }
 
     /** The view of a broker that has the quorum's newest metadata. */
