@@ -183,6 +183,17 @@ public final class TenantByteBudget {
             return isTaken;
         }
 
+        /** Returns true if the tenant's next request waits although it is within the tenant's share. */
+        public boolean waitsWithinShare() {
+            synchronized (TenantByteBudget.this) {
+                Waiter first = holder.waiters.peekFirst();
+                return first != null
+                        && (holdsLittle(holder)
+                                || TenantFairSharePool.isWithinShare(
+                                        holder.held + first.bytes(), size - held - first.bytes()));
+            }
+        }
+
         /** Ends the wait of this claim's request. False if it has its bytes already, and has to release them. */
         public boolean cancel() {
             List<Waiter> granted;

@@ -31,7 +31,8 @@ public final class KafkaChannelInitializer {
     /** Passes the requests of a new connection to the handler. The listeners are numbered from 0. */
     public void serve(Channel connection, int listener, KafkaRequestHandler handler) {
         KafkaAuthenticator authenticator = new KafkaAuthenticator(mechanisms, listener, connection);
-        KafkaRequestMemoryPool.Frames frames = memory.open(authenticator::tenant);
+        KafkaRequestMemoryPool.Frames frames =
+                memory.open(authenticator::tenant, authenticator.requests().unserved());
         KafkaFrameDecoder decoder = new KafkaFrameDecoder(
                 frames,
                 () -> authenticator.needsAuthentication() ? authenticator.messageBytesMax() : frameBytesMax,

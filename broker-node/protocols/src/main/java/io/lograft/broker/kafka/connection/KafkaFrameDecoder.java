@@ -182,6 +182,7 @@ final class KafkaFrameDecoder extends ChannelInboundHandlerAdapter {
 
     /** Continues reading once the frame's memory has been granted. */
     private void resume() {
+        memory.resumed();
         if (isClosed) {
             memory.release(size);
             return;

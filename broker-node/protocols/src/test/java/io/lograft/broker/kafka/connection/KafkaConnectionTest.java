@@ -11,6 +11,7 @@ import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.access.login.SaslMechanisms;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -47,6 +48,8 @@ final class KafkaConnectionTest {
 
     private final List<KafkaRequestContext> begun = new ArrayList<>();
     private final KafkaRequestMemoryPool memory = new KafkaRequestMemoryPool(8 * SMALL_SHARE_BYTES, HeapAccount.NONE);
+    private long nowMs;
+    private final UnservedRequestTracker unserved = new UnservedRequestTracker(() -> nowMs);
 
     private EmbeddedChannel connect() {
         return connect("anybody");
@@ -59,7 +62,7 @@ final class KafkaConnectionTest {
     }
 
     private KafkaRequestMemoryPool.Frames framesOf(String user) {
-        return memory.open(() -> new Tenant(user));
+        return memory.open(() -> new Tenant(user), unserved);
     }
 
     private static ByteBuf request(ApiKeys api, int version, int correlationId, ApiMessage request) {
@@ -191,6 +194,26 @@ final class KafkaConnectionTest {
     }
 
     @Test
+    void aWaitForMemoryIsReportedUnlessTheUsersOwnShareIsItsCause() {
+        KafkaRequestMemoryPool.Frames greedy = framesOf("greedy");
+        assertThat(greedy.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
+        connect("greedy").writeInbound(heartbeat(1));
+        nowMs += 20_000;
+        assertThat(unserved.unserved()).isEmpty();
+
+        EmbeddedChannel other = connect("other");
+        other.writeInbound(Unpooled.copyInt(SMALL_SHARE_BYTES / 2));
+        nowMs += 20_000;
+        assertThat(unserved.unserved())
+                .extracting(UnservedRequestTracker.Unserved::durationMs)
+                .containsExactly(20_000L);
+
+        greedy.release(SMALL_SHARE_BYTES);
+        other.runPendingTasks();
+        assertThat(unserved.unserved()).isEmpty();
+    }
+
+    @Test
     void framesThatOneUserAnnouncesHoldUpNoOtherUser() {
         for (int i = 0; i < 50; i++) {
             connect("greedy").writeInbound(Unpooled.copyInt(SMALL_SHARE_BYTES / 20));
@@ -318,7 +341,7 @@ final class KafkaConnectionTest {
 
     private EmbeddedChannel connectWithPlenty() {
         KafkaRequestMemoryPool.Frames plenty =
-                new KafkaRequestMemoryPool(1 << 30, HeapAccount.NONE).open(() -> new Tenant("anybody"));
+                new KafkaRequestMemoryPool(1 << 30, HeapAccount.NONE).open(() -> new Tenant("anybody"), unserved);
         KafkaFrameDecoder decoder = new KafkaFrameDecoder(plenty, () -> 1 << 20, () -> false);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
     }
