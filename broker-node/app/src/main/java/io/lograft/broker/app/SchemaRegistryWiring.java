@@ -95,7 +95,8 @@ final class SchemaRegistryWiring implements AutoCloseable {
                         session::image,
                         () -> session.barrier().thenAccept(index -> {}),
                         parts.peers()::channelTo),
-                Clock.SYSTEM);
+                Clock.SYSTEM,
+                security.authorizer().requests().unserved());
         ledLog = new SchemaLogLeaderServiceApi(
                 session::image, parts.registry(), offsets, Clock.SYSTEM, new SchemaRegistryGrpcCallRunner(brokerCalls));
         SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), checks);

@@ -8,6 +8,10 @@ import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
+import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
+import io.lograft.model.Failure;
+import io.lograft.model.Problem;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
@@ -36,6 +40,9 @@ public final class SchemaRegistryStore {
     /** Outlasts the election of a leader, and ends before the 30 s that Confluent's clients wait. */
     private static final long TIMEOUT_MS = 10_000;
 
+    private static final Flow READS = new Flow(Problem.REQUESTS_FAILING, "reads of the schema registry");
+    private static final Flow CHANGES = new Flow(Problem.REQUESTS_FAILING, "changes of the schema registry");
+
     private record Copy(SchemaRegistryImage image, SchemaLogPlace position, LostSchemaRecovery lost) {
         boolean hasLoss() {
             return lost.areMissingFrom(image);
@@ -47,6 +54,7 @@ public final class SchemaRegistryStore {
 
     private final SchemaLog log;
     private final Clock clock;
+    private final UnservedRequestTracker unserved;
     private final ReentrantLock reading = new ReentrantLock(true);
     private final ReentrantLock writing = new ReentrantLock(true);
 
@@ -58,9 +66,11 @@ public final class SchemaRegistryStore {
 
     private volatile Copy copy = NOTHING;
 
-    public SchemaRegistryStore(SchemaLog log, Clock clock) {
+    /** {@code unserved} learns of the reads and changes that the log fails, whichever protocol they came by. */
+    public SchemaRegistryStore(SchemaLog log, Clock clock, UnservedRequestTracker unserved) {
         this.log = log;
         this.clock = clock;
+        this.unserved = unserved;
     }
 
     /** Returns the local copy without blocking. It may lack changes made through other brokers in the last second. */
@@ -70,6 +80,10 @@ public final class SchemaRegistryStore {
 
     /** An image with every change that was acknowledged before this call. Blocks, and callers share a read. */
     public SchemaRegistryImage current() {
+        return tracked(READS, this::readConfirmed);
+    }
+
+    private SchemaRegistryImage readConfirmed() {
         long begunBefore = begunReads.get();
         long untilMs = clock.nowMs() + TIMEOUT_MS;
         return withRetries(
@@ -106,7 +120,9 @@ public final class SchemaRegistryStore {
         Change<T> change = new Change<>(rule, current());
         if (!change.decision.records().isEmpty()) {
             long untilMs = clock.nowMs() + TIMEOUT_MS;
-            var unused = withLock(writing, untilMs, () -> withRetries(untilMs, () -> change.attempt(untilMs)));
+            var unused = tracked(
+                    CHANGES,
+                    () -> withLock(writing, untilMs, () -> withRetries(untilMs, () -> change.attempt(untilMs))));
             follow();
         }
         return change.decision.response();
@@ -220,6 +236,20 @@ public final class SchemaRegistryStore {
             case SchemaRegistryRecord.NoSchema(SchemaId id) -> Optional.of(id);
             default -> Optional.empty();
         };
+    }
+
+    private <T> T tracked(Flow flow, Supplier<T> work) {
+        UnservedRequestTracker.Request request = unserved.begin(flow);
+        try {
+            T result = work.get();
+            request.served();
+            return result;
+        } catch (SchemaRegistryException failed) {
+            request.refused(new Failure(failed.fault().code(), failed.getMessage()));
+            throw failed;
+        } finally {
+            request.dropped();
+        }
     }
 
     private <T> T withRetries(long untilMs, Supplier<T> attempt) {

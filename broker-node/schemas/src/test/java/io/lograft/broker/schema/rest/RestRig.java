@@ -73,7 +73,7 @@ public final class RestRig {
         this.log = log;
         access = new TestAccess(mode);
         access.put();
-        store = new SchemaRegistryStore(log, log);
+        store = new SchemaRegistryStore(log, log, log.unserved);
         SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), Runnable::run);
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, log));
         changes = new SchemaRegistryWriteService(store, work, guards, Optional::empty);

@@ -2,6 +2,7 @@ package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
@@ -19,6 +20,9 @@ import java.util.TreeMap;
 /** The topic in memory, with a clock that only pauses move. It gives pages of a few records. */
 public class ModelSchemaLog implements SchemaLog, Clock {
     private static final int PAGE_ENTRIES = 7;
+
+    /** For the stores on this log. */
+    public final UnservedRequestTracker unserved = new UnservedRequestTracker(this::nowMs);
 
     private final TreeMap<Long, SchemaLogEntry> entries = new TreeMap<>();
     private long endOffset;

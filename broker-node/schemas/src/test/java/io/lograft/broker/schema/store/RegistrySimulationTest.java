@@ -65,7 +65,7 @@ class RegistrySimulationTest {
         IntStream.range(0, REQUESTS).forEach(request -> requestAtIdleBroker());
 
         log.compact();
-        SchemaRegistryImage loaded = new SchemaRegistryStore(log, log).current();
+        SchemaRegistryImage loaded = new SchemaRegistryStore(log, log, log.unserved).current();
         assertThat(kept).hasSizeGreaterThan(REQUESTS / 3).allSatisfy(version -> checkPresent(loaded, version));
         assertThat(loaded.highestId(".")).isGreaterThanOrEqualTo(Collections.max(textsById.keySet()));
         assertThat(loaded.allVersions().map(loaded::describe).map(RegistrySimulationTest::subjectAndText))
@@ -128,7 +128,7 @@ class RegistrySimulationTest {
     }
 
     private void restart(int broker) {
-        brokers[broker] = new SchemaRegistryStore(new FaultyWay(), log);
+        brokers[broker] = new SchemaRegistryStore(new FaultyWay(), log, log.unserved);
     }
 
     private final class FaultyWay implements SchemaLog {

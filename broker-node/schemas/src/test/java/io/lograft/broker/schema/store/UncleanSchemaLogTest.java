@@ -18,7 +18,7 @@ class UncleanSchemaLogTest {
     private static final String MONEY = "{\"type\":\"fixed\",\"name\":\"Money\",\"size\":8}";
 
     private final ModelSchemaLog log = new ModelSchemaLog();
-    private final SchemaRegistryStore witness = new SchemaRegistryStore(log, log);
+    private final SchemaRegistryStore witness = new SchemaRegistryStore(log, log, log.unserved);
 
     @Test
     void aBrokerPutsBackTheSchemasThatItHasReadWithWhatTheyReferTo() {
@@ -34,7 +34,7 @@ class UncleanSchemaLogTest {
         log.electUncleanly(keptOffset);
         witness.follow();
 
-        SchemaRegistryImage after = new SchemaRegistryStore(log, log).current();
+        SchemaRegistryImage after = new SchemaRegistryStore(log, log, log.unserved).current();
         assertThat(after.versionCount()).isEqualTo(6);
         assertThat(before.toRecords()).allMatch(after::has);
     }
@@ -59,7 +59,7 @@ class UncleanSchemaLogTest {
         register(witness, "taken", "\"long\"");
 
         log.electUncleanly(0);
-        SchemaRegistryStore restarted = new SchemaRegistryStore(log, log);
+        SchemaRegistryStore restarted = new SchemaRegistryStore(log, log, log.unserved);
         SchemaVersion quick = register(restarted, "taken", "\"string\"");
         witness.follow();
 
@@ -74,7 +74,7 @@ class UncleanSchemaLogTest {
         log.electUncleanly(0);
         witness.follow();
 
-        delete(new SchemaRegistryStore(log, log), "lost");
+        delete(new SchemaRegistryStore(log, log, log.unserved), "lost");
         witness.follow();
 
         assertThat(witness.current().schemaCount()).isZero();
@@ -88,7 +88,7 @@ class UncleanSchemaLogTest {
         SchemaVersion kept = register(witness, "kept", "\"long\"");
         log.giveUp(0, endOffset);
 
-        SchemaRegistryImage after = new SchemaRegistryStore(log, log).current();
+        SchemaRegistryImage after = new SchemaRegistryStore(log, log, log.unserved).current();
 
         assertThat(after.allVersions().map(after::describe)).containsExactly(kept);
     }
