@@ -22,6 +22,12 @@ import java.util.function.Supplier;
  * out its timeouts after the fault has ended.
  */
 public final class UnservedClientCheck implements AutoCloseable {
+    /**
+     * The partition of a client that needs several partitions and a coordinator. Any problem explains its wait, and does so
+     * until the wait ends, because such a client may sit out several timeouts in a row.
+     */
+    public static final int ANYWHERE = -1;
+
     private static final Duration UNSERVED_MAX = Duration.ofSeconds(30);
     private static final long LOOK_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
@@ -34,7 +40,11 @@ public final class UnservedClientCheck implements AutoCloseable {
     public record Wait(int partition, String what) {}
 
     /** Since when a wait has lasted, and since when no finding has named its partition. */
-    private record Times(long sinceNs, long unnamedSinceNs) {}
+    private record Times(long sinceNs, long unnamedSinceNs) {
+        boolean wasNamed() {
+            return unnamedSinceNs != sinceNs;
+        }
+    }
 
     private final Lograft cluster;
     private final String topic;
@@ -50,7 +60,7 @@ public final class UnservedClientCheck implements AutoCloseable {
     }
 
     /** Starts to check on a thread of its own. */
-    static UnservedClientCheck start(
+    public static UnservedClientCheck start(
             Lograft cluster, String topic, Supplier<List<Wait>> waits, Consumer<Throwable> broken) {
         UnservedClientCheck check = new UnservedClientCheck(cluster, topic, waits);
         Thread.ofPlatform().name("unserved-" + topic).daemon().start(() -> check.run(broken));
@@ -81,10 +91,11 @@ public final class UnservedClientCheck implements AutoCloseable {
         Answer answer = ask();
         for (Wait wait : current) {
             Times known = times.get(wait);
-            if (answer.names().test(wait.partition())) {
+            if (answer.names().test(wait.partition()) || (wait.partition() == ANYWHERE && known.wasNamed())) {
                 times.put(wait, new Times(known.sinceNs(), nowNs));
             } else if (nowNs - known.unnamedSinceNs() >= UNSERVED_MAX.toNanos()) {
-                throw new AssertionError(wait.what() + " has waited at " + topic + "-" + wait.partition() + " for "
+                throw new AssertionError(wait.what() + " has waited at " + topic
+                        + (wait.partition() == ANYWHERE ? "" : "-" + wait.partition()) + " for "
                         + TimeUnit.NANOSECONDS.toSeconds(nowNs - known.sinceNs())
                         + " s, and no finding names that partition; cluster health says "
                         + answer.text());
@@ -107,6 +118,9 @@ public final class UnservedClientCheck implements AutoCloseable {
 
     /** {@code cluster health} must fail, and {@code partition explain} must have a reason. */
     private static boolean names(ClusterFindings findings, TopicDescription described, int partition) {
+        if (partition == ANYWHERE) {
+            return !findings.problems().isEmpty();
+        }
         int leader = described.partitions().get(partition).leader();
         return !findings.problems().isEmpty()
                 && findings.affecting(new TopicPartition(described.name(), partition), leader).stream()

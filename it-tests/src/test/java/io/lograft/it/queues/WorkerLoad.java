@@ -10,9 +10,11 @@ import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.TestTopic;
+import io.lograft.it.load.UnservedClientCheck;
 import io.lograft.it.queues.QueueHistory.Job;
 import io.lograft.it.queues.QueueHistory.Turn;
 import io.lograft.it.queues.QueuePromises.BrokenPromise;
+import io.lograft.record.Murmur2;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,9 +26,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -64,6 +69,10 @@ public final class WorkerLoad implements AutoCloseable {
     private final JobBoard board = new JobBoard();
     private final Map<String, Thread> workers = new LinkedHashMap<>();
     private final AtomicReference<Throwable> broken = new AtomicReference<>();
+    /** The writes without an outcome, by the number of their job. */
+    private final NavigableMap<Integer, UnservedClientCheck.Wait> writes = new ConcurrentSkipListMap<>();
+
+    private Optional<UnservedClientCheck> unserved = Optional.empty();
     private Thread writer;
     private volatile boolean isWriting = true;
     private volatile boolean isWorking = true;
@@ -102,6 +111,19 @@ public final class WorkerLoad implements AutoCloseable {
         hire("kafka-1", seed + 3, shifts::pollWithKafka);
         hire("kafka-2", seed + 4, shifts::pollWithKafka);
         writer = thread("job-writer", () -> write(new Random(seed), jobsPerSecond));
+        unserved = Optional.of(
+                UnservedClientCheck.start(cluster, topic, this::waits, cause -> broken.compareAndSet(null, cause)));
+    }
+
+    /** One worker alone may get no job for a while. But as long as jobs are written, some worker must get on. */
+    private List<UnservedClientCheck.Wait> waits() {
+        List<UnservedClientCheck.Wait> waits = new ArrayList<>();
+        Optional.ofNullable(writes.firstEntry()).ifPresent(oldest -> waits.add(oldest.getValue()));
+        if (isWriting) {
+            waits.add(new UnservedClientCheck.Wait(
+                    UnservedClientCheck.ANYWHERE, "the next verdict after " + confirmedCounts()));
+        }
+        return waits;
     }
 
     private void hire(String name, long seed, BiConsumer<String, BooleanSupplier> shift) {
@@ -145,7 +167,10 @@ public final class WorkerLoad implements AutoCloseable {
             record.headers()
                     .add("lograft-deliver-at", Long.toString(job.dueMs()).getBytes(StandardCharsets.UTF_8));
         }
+        int partition = Murmur2.partition(job.key().getBytes(StandardCharsets.UTF_8), TestTopic.PARTITIONS);
+        writes.put(job.number(), new UnservedClientCheck.Wait(partition, "the write of job " + job.number()));
         var unused = producer.send(record, (written, failure) -> {
+            writes.remove(job.number());
             if (failure == null) {
                 board.acknowledged(job);
             } else {
@@ -255,6 +280,7 @@ public final class WorkerLoad implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        unserved.ifPresent(UnservedClientCheck::close);
         isWriting = false;
         isWorking = false;
         Files.write(

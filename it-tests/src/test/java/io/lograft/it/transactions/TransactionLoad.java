@@ -12,6 +12,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.ReplicatedTopics;
 import io.lograft.it.fixtures.TestTopic;
+import io.lograft.it.load.UnservedClientCheck;
 import io.lograft.it.transactions.Attempt.Result;
 import io.lograft.it.transactions.Attempt.Write;
 import io.lograft.it.transactions.ClientLibraries.Client;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -50,6 +52,8 @@ public final class TransactionLoad implements AutoCloseable {
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final List<TransactionWorker> workers = new ArrayList<>();
     private final List<CompletableFuture<Void>> tasks = new ArrayList<>();
+    private Optional<UnservedClientCheck> unserved = Optional.empty();
+    private volatile Throwable unnamedWait;
 
     /** The clients' logs and the journal of all transactions go into {@code directory}. */
     public TransactionLoad(Lograft cluster, Map<String, Object> kafkaSettings, Path directory) throws IOException {
@@ -80,6 +84,12 @@ public final class TransactionLoad implements AutoCloseable {
             workers.add(worker);
             launch(worker, worker::run);
         }
+        unserved = Optional.of(
+                UnservedClientCheck.start(cluster, TestTopic.NAME, this::waits, failure -> unnamedWait = failure));
+    }
+
+    private List<UnservedClientCheck.Wait> waits() {
+        return workers.stream().flatMap(worker -> worker.waiting().stream()).toList();
     }
 
     private void launch(TransactionWorker worker, Runnable task) {
@@ -129,6 +139,9 @@ public final class TransactionLoad implements AutoCloseable {
     }
 
     private void checkWorkers() {
+        if (unnamedWait != null) {
+            throw new AssertionError("the check of waiting clients failed: " + unnamedWait, unnamedWait);
+        }
         for (CompletableFuture<Void> task : tasks) {
             if (task.isCompletedExceptionally()) {
                 throw new AssertionError("a worker failed: " + task.exceptionNow(), task.exceptionNow());
@@ -221,6 +234,7 @@ public final class TransactionLoad implements AutoCloseable {
 
     @Override
     public void close() {
+        unserved.ifPresent(UnservedClientCheck::close);
         workers.forEach(TransactionWorker::close);
         kafkaAdmin.close(Duration.ZERO);
         journal.close();

@@ -1,6 +1,7 @@
 package io.lograft.it.transactions;
 
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.load.UnservedClientCheck;
 import io.lograft.it.transactions.Attempt.Result;
 import io.lograft.it.transactions.Attempt.Write;
 import io.lograft.it.transactions.ClientLibraries.Client;
@@ -15,7 +16,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -29,6 +32,9 @@ final class TransactionWorker implements AutoCloseable {
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
     private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
     private static final Duration KILL_DELAY_MAX = Duration.ofMillis(20);
+
+    /** The commands that need the cluster, and wait for no other client's transaction. */
+    private static final Set<String> CLUSTER_COMMANDS = Set.of("init", "flush", "offsets", "commit");
 
     /**
      * What all workers share.
@@ -53,6 +59,10 @@ final class TransactionWorker implements AutoCloseable {
     private final AtomicInteger commitCount = new AtomicInteger();
     private volatile ClientProcess process;
     private volatile boolean isStopping;
+
+    /** The first command for the cluster since the last one that has succeeded. */
+    private volatile Optional<UnservedClientCheck.Wait> wait = Optional.empty();
+
     private int abandonedCount;
     private boolean needsAssignment;
     private boolean needsProducer;
@@ -205,11 +215,23 @@ final class TransactionWorker implements AutoCloseable {
     }
 
     private Answer call(String command) {
+        boolean needsCluster = CLUSTER_COMMANDS.contains(command.split(" ", 2)[0]);
+        if (needsCluster && wait.isEmpty()) {
+            wait = Optional.of(new UnservedClientCheck.Wait(
+                    UnservedClientCheck.ANYWHERE, client.name() + "#" + attemptCount + " " + command));
+        }
         Answer answer = process.call(command);
         if (!answer.isOk()) {
             note(client.name() + "#" + attemptCount + " " + command + ": " + answer.line());
+        } else if (needsCluster) {
+            wait = Optional.empty();
         }
         return answer;
+    }
+
+    /** Returns what this worker waits for. A worker that stops does not repeat what has failed. */
+    Optional<UnservedClientCheck.Wait> waiting() {
+        return isStopping ? Optional.empty() : wait;
     }
 
     private void note(String text) {
