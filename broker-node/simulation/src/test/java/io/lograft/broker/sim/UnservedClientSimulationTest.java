@@ -13,6 +13,7 @@ import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.testing.TestSeeds;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("simulation")
 class UnservedClientSimulationTest {
     private static final long OUTAGE_MS = 33_000;
+
+    /** Clients need not work for long before an outage. Most of a run's cost is in that time. */
+    private static final long WORK_MS = 2_000;
+
+    private static final long UPLOADS_MS_MAX = 30_000;
+    private static final long STEP_MS = 500;
 
     /** The time for replicas to catch up, verdicts to end, and failures that are not repeated to be forgotten. */
     private static final long RECOVERY_MS = 25_000;
@@ -48,6 +55,7 @@ class UnservedClientSimulationTest {
             switch (this) {
                 case ALL_DISKS_HANG -> cluster.machines().forEach(SimMachine::stickDisk);
                 case STORE_REFUSES -> {
+                    runUntil(cluster, UPLOADS_MS_MAX, () -> hasRecordsOnlyInTheStore(cluster));
                     cluster.tiering().orElseThrow().refuseAllCalls();
                     cluster.rereadWithoutPauses();
                 }
@@ -58,6 +66,12 @@ class UnservedClientSimulationTest {
                 case QUEUE_LEFT_ALONE ->
                     killAllButTheLeader(cluster, cluster.userPartitions().getFirst());
             }
+        }
+
+        private static boolean hasRecordsOnlyInTheStore(SimCluster cluster) {
+            return cluster.userPartitions().stream().anyMatch(partition -> cluster.machines().stream()
+                    .flatMap(machine -> machine.process().member().registry().find(partition).stream())
+                    .allMatch(replica -> replica.log().logStartOffset() > 0));
         }
 
         private static void killAllButTheLeader(SimCluster cluster, PartitionId partition) {
@@ -87,9 +101,18 @@ class UnservedClientSimulationTest {
 
     /** With some seeds no client needs what has failed, so this one is fixed. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"ALL_DISKS_HANG", "STORE_REFUSES"})
     void anOutageIsNamedByItsEffect(Outage outage) {
         assertThat(run(outage, 1, UnaryOperator.identity())).contains(outage.effect);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ALL_DISKS_HANG", "STORE_REFUSES"},
+            mode = EnumSource.Mode.EXCLUDE)
+    @Tag("slow")
+    void aCoordinatorsOutageIsNamedByItsEffect(Outage outage) {
+        anOutageIsNamedByItsEffect(outage);
     }
 
     @ParameterizedTest
@@ -118,7 +141,7 @@ class UnservedClientSimulationTest {
         cluster.unserved().distort(mistake);
         cluster.run(() -> {
             cluster.steadyClients();
-            world.runUntil(world.nowMs() + 8_000);
+            world.runUntil(world.nowMs() + WORK_MS);
             cluster.unserved().requireHealth();
             outage.strike(cluster);
             world.runUntil(world.nowMs() + OUTAGE_MS);
@@ -126,9 +149,21 @@ class UnservedClientSimulationTest {
                     .map(ClusterFinding::kind)
                     .forEach(kinds::add);
             cluster.heal();
-            world.runUntil(world.nowMs() + RECOVERY_MS);
+            runUntil(
+                    cluster,
+                    RECOVERY_MS,
+                    () -> cluster.unserved().findings().problems().isEmpty());
             cluster.unserved().requireHealth();
         });
         return kinds;
+    }
+
+    /** Returns as soon as the condition holds, and otherwise after {@code msMax}. */
+    private static void runUntil(SimCluster cluster, long msMax, BooleanSupplier condition) {
+        SimWorld world = cluster.world();
+        long endMs = world.nowMs() + msMax;
+        while (world.nowMs() < endMs && !condition.getAsBoolean()) {
+            world.runUntil(world.nowMs() + STEP_MS);
+        }
     }
 }
