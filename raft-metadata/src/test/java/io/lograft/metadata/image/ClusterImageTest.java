@@ -56,7 +56,7 @@ final class ClusterImageTest {
         ClusterImage changed = image.apply(
                 6,
                 List.of(
-                        new MetadataRecord.TopicRecord(probe, name, 1, FlushMode.COMMIT, new TreeMap<>(), true),
+                        new TopicRecord(probe, name, 1, FlushMode.COMMIT, new TreeMap<>(), true),
                         new PartitionRecord(
                                 good.id(),
                                 good.replicas(),

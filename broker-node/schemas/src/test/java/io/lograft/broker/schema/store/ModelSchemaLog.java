@@ -21,14 +21,14 @@ import java.util.TreeMap;
 public class ModelSchemaLog implements SchemaLog, Clock {
     private static final int PAGE_ENTRIES = 7;
 
-    /** For the stores on this log. */
-    public final UnservedRequestTracker unserved = new UnservedRequestTracker(this::nowMs);
-
     private final TreeMap<Long, SchemaLogEntry> entries = new TreeMap<>();
     private long endOffset;
     private int epoch;
     private long nowMs;
     private boolean hasLeader = true;
+
+    /** For the stores on this log. */
+    public final UnservedRequestTracker unserved = new UnservedRequestTracker(() -> nowMs);
 
     public void loseLeader() {
         hasLeader = false;
