@@ -2,6 +2,7 @@ package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
@@ -25,6 +26,9 @@ public class ModelSchemaLog implements SchemaLog, Clock {
     private int epoch;
     private long nowMs;
     private boolean hasLeader = true;
+
+    /** For the stores on this log. */
+    public final UnservedRequestTracker unserved = new UnservedRequestTracker(() -> nowMs);
 
     public void loseLeader() {
         hasLeader = false;
