@@ -3,7 +3,8 @@ package io.lograft.broker.replica;
 /**
  * Finds out on a leader which replica its commits wait for, which may be the leader itself. Each replica is compared
  * with the other members of the ISR. A follower outside the ISR is timed too once it has caught up, so that a slow one is
- * not let in again only because no commit waits for it. Owned by: partition loop.
+ * not let in again only because no commit waits for it. A follower that the leader throttles is not timed. Owned by:
+ * partition loop.
  */
 final class CommitWaitTracker {
     private final FollowerTracker followers;
@@ -33,7 +34,8 @@ final class CommitWaitTracker {
             }
             long position = followers.position(all[i]);
             long others = followers.leastPosition(counted & ~(1L << i));
-            update(all[i].commitWait(), all[i].isFollowingInSync(), position, others, logEndOffset, nowMs);
+            boolean isComparable = all[i].isFollowingInSync() && !all[i].isThrottled();
+            update(all[i].commitWait(), isComparable, position, others, logEndOffset, nowMs);
             if ((counted & (1L << i)) != 0) {
                 slowest = Math.min(slowest, position);
                 fastest = Math.max(fastest, position);

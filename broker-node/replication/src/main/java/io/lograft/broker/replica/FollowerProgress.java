@@ -59,6 +59,7 @@ final class FollowerProgress {
     private final CommitWaitTimer commitWait = new CommitWaitTimer();
     private State state = State.DISCONNECTED;
     private long brokerEpoch;
+    private boolean isThrottled;
 
     /** The newest session, even if it has ended. Invariant: its number only rises within a broker epoch. */
     private Session session = Session.NONE;
@@ -210,6 +211,15 @@ final class FollowerProgress {
 
     FollowerSendState sendState() {
         return sendState;
+    }
+
+    void setThrottled(boolean throttled) {
+        isThrottled = throttled;
+    }
+
+    /** Returns whether the leader limited the rate of its last message, so that a delay is not the follower's fault. */
+    boolean isThrottled() {
+        return isThrottled;
     }
 
     long sentOffset() {

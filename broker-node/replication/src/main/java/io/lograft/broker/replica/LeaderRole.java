@@ -220,6 +220,7 @@ final class LeaderRole {
             return;
         }
         follower.sendState().sent(event.nextOffset(), event.bytes(), event.streamWritable());
+        follower.setThrottled(event.throttled());
         if (event.bytes() > 0) {
             push(follower, nowMs, effects);
         }

@@ -232,9 +232,21 @@ public sealed interface ReplicaEvent {
      * @param nextOffset offset after the last batch sent; the effect's {@code fromOffset} where nothing was
      * @param bytes size of the batches sent
      * @param streamWritable false: the stream is full, {@link FollowerStreamReady} follows once it is not
+     * @param throttled whether a rate limit applies to this follower
      */
-    record Sent(BrokerId follower, long streamId, long number, long nextOffset, int bytes, boolean streamWritable)
-            implements ToLeader {}
+    record Sent(
+            BrokerId follower,
+            long streamId,
+            long number,
+            long nextOffset,
+            int bytes,
+            boolean streamWritable,
+            boolean throttled)
+            implements ToLeader {
+        public Sent(BrokerId follower, long streamId, long number, long nextOffset, int bytes, boolean streamWritable) {
+            this(follower, streamId, number, nextOffset, bytes, streamWritable, false);
+        }
+    }
 
     // ---- on the follower's side, from the leader
 

@@ -101,6 +101,18 @@ final class CommitWaitTrackerTest {
     }
 
     @Test
+    void aFollowerIsNotTimedWhileTheLeaderThrottlesIt() {
+        leader.metadata(ReplicaFixture.away(3, leader.configuration(1, 1, 2, 1, 2), 2));
+        write(leader, 2, 1, 2);
+        leader.turn(new ReplicaEvent.Sent(broker(3), 30, 1, 1, 0, false, true));
+        write(leader, 2, 1, 2);
+        assertThat(after(900).slowBrokers()).isEmpty();
+        leader.turn(new ReplicaEvent.FollowerStreamReady(broker(3), 30));
+        write(leader, 2, 1, 2);
+        assertThat(after(200).slowBrokers()).containsExactly(broker(3));
+    }
+
+    @Test
     void onePartitionAmongOtherSlowOnesAccusesNoBroker() {
         ReplicaFixture other = leaderWithFollowers();
         write(leader, 2, 1, 2);

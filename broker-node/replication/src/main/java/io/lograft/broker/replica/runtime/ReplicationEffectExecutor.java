@@ -147,7 +147,8 @@ final class ReplicationEffectExecutor {
             long waitMs) {
         partition.loopContext().touched(stream);
         stream.add(messages.encode(append, BatchByteStringWrapper.of(batches.slices())));
-        if (rateLimiters.containsKey(append.follower())) {
+        boolean isThrottled = rateLimiters.containsKey(append.follower());
+        if (isThrottled) {
             rateLimiters.get(append.follower()).sent(batches.sizeBytes());
         }
         partition.on(new ReplicaEvent.Sent(
@@ -156,7 +157,8 @@ final class ReplicationEffectExecutor {
                 append.number(),
                 batches.nextOffset(),
                 batches.sizeBytes(),
-                waitMs == 0));
+                waitMs == 0,
+                isThrottled));
         if (waitMs > 0) {
             ReplicaEvent ready = new ReplicaEvent.FollowerStreamReady(append.follower(), append.streamId());
             partition.loop().schedule(waitMs, () -> partition.on(ready));
