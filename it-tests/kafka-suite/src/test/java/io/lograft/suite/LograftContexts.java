@@ -6,6 +6,7 @@ import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.junit.ClusterInstanceParameterResolver;
 import org.apache.kafka.common.test.junit.ClusterTestExtensions;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -51,10 +52,16 @@ public final class LograftContexts implements TestTemplateInvocationContextProvi
         }
     }
 
-    private record Cluster(LograftInstance instance) implements BeforeEachCallback, ParameterResolver {
+    private record Cluster(LograftInstance instance)
+            implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
         @Override
         public void beforeEach(ExtensionContext context) {
             instance.open(context.getRequiredTestClass());
+        }
+
+        @Override
+        public void afterEach(ExtensionContext context) {
+            instance.verifyNoNeedlessCures();
         }
 
         @Override

@@ -39,6 +39,13 @@ final class LograftInstance implements ClusterInstance {
         cluster = RunningCluster.ready(ClusterShape.of(config, test));
     }
 
+    /** A test that was skipped for its cluster's shape has no brokers. */
+    void verifyNoNeedlessCures() {
+        if (cluster != null) {
+            cluster.brokers().verifyNoNeedlessCures();
+        }
+    }
+
     @Override
     public Type type() {
         return Type.KRAFT;

@@ -164,7 +164,8 @@ final class RunningCluster {
 
     private void end() {
         admin.close(Duration.ZERO);
-        brokers.end();
+        // Each test has checked the brokers' output. The test that happens to end this cluster must not fail for it.
+        brokers.endWithoutCheck();
         security.ifPresent(SecureSetup::close);
         try {
             Utils.delete(directory.toFile());

@@ -35,6 +35,7 @@ class WrongAddressTest {
     void aReaderNamesThePartitionThatNoRouteReaches() throws Exception {
         brokers.startSome(List.of(1), root);
         brokers.configure(2, "advertised.address=localhost:" + brokers.grpcPort(1));
+        brokers.expectFaults();
         brokers.restart(List.of(2));
         try (Lograft cluster = Lograft.connect(brokers.address(1))) {
             cluster.admin().createTopic(NewTopic.of("orders").withPartitions(2).withReplication(1));
