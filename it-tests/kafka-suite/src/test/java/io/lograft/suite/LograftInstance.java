@@ -39,7 +39,7 @@ final class LograftInstance implements ClusterInstance {
         cluster = RunningCluster.ready(ClusterShape.of(config, test));
     }
 
-    /** A test that was skipped for its cluster's shape has no brokers. */
+    /** There is nothing to check if the brokers did not start. */
     void verifyNoNeedlessCures() {
         if (cluster != null) {
             cluster.brokers().verifyNoNeedlessCures();

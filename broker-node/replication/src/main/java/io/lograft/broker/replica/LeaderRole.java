@@ -221,6 +221,10 @@ final class LeaderRole {
         }
         follower.sendState().sent(event.nextOffset(), event.bytes(), event.streamWritable());
         follower.setThrottled(event.throttled());
+        if (event.throttled()) {
+            // The message may have been sent at the end of a turn, and the next turn may be a second away.
+            follower.commitWait().skip(log.logEndOffset());
+        }
         if (event.bytes() > 0) {
             push(follower, nowMs, effects);
         }

@@ -104,7 +104,8 @@ final class CommitWaitTrackerTest {
     void aFollowerIsNotTimedWhileTheLeaderThrottlesIt() {
         leader.metadata(ReplicaFixture.away(3, leader.configuration(1, 1, 2, 1, 2), 2));
         write(leader, 2, 1, 2);
-        leader.turn(new ReplicaEvent.Sent(broker(3), 30, 1, 1, 0, false, true));
+        leader.on(new ReplicaEvent.Sent(broker(3), 30, 1, 1, 0, false, true));
+        assertThat(after(900).slowBrokers()).isEmpty();
         write(leader, 2, 1, 2);
         assertThat(after(900).slowBrokers()).isEmpty();
         leader.turn(new ReplicaEvent.FollowerStreamReady(broker(3), 30));
