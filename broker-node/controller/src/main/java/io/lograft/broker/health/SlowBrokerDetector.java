@@ -1,6 +1,7 @@
 package io.lograft.broker.health;
 
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -23,6 +24,9 @@ final class SlowBrokerDetector {
     private final SlownessCauseFinder causes;
     private final Map<BrokerId, Long> waitsMs = new TreeMap<>();
 
+    /** Brokers of version 0.5.0 report none. Until they are gone, a verdict on a disk lasts while the disk is slow. */
+    private final boolean doAllLeadersReportWaits;
+
     /** {@code brokers} has the live brokers that may hold replicas, as far as they have reported recently. */
     SlowBrokerDetector(
             ClusterImage image,
@@ -31,6 +35,7 @@ final class SlowBrokerDetector {
             SickBrokerDetectionSettings settings) {
         this.brokers = brokers;
         this.settings = settings;
+        this.doAllLeadersReportWaits = image.supports(Feature.SLOW_BROKERS);
         this.causes = new SlownessCauseFinder(image, controller, brokers, settings);
         brokers.forEach((leader, own) -> addWaits(leader, own.latest().commits()));
     }
@@ -65,7 +70,8 @@ final class SlowBrokerDetector {
             }
         }
         if (waitMs(broker.id()) < (known.isEmpty() ? WAIT_MS_MAX : WAIT_MS_MAX / 2)) {
-            return Map.of();
+            known.keySet().removeIf(directory -> doAllLeadersReportWaits || !causes.hasSickDisk(broker.id(), directory));
+            return known;
         }
         Map<DirectoryId, BrokerSymptom> found = new TreeMap<>(causes.of(broker.id()));
         if (found.containsValue(SlownessCauseFinder.UNKNOWN) && !known.isEmpty()) {

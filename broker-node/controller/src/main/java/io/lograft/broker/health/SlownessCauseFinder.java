@@ -28,6 +28,9 @@ final class SlownessCauseFinder {
     /** A figure stands out if it is so many times that of the other brokers. */
     private static final int STANDS_OUT_FACTOR = 3;
 
+    /** A busy disk is sick if another one needs only this fraction of the time for the same load. */
+    private static final int FASTER_FACTOR = 5;
+
     /** A poor disk or network is saturated at this rate. */
     private static final long BUSY_BYTES_PER_SECOND = 20_000_000;
 
@@ -90,6 +93,14 @@ final class SlownessCauseFinder {
 
     // ---- disks
 
+    /** Returns true if the directory's disk is slower than those of the other brokers, and load is not the reason. */
+    boolean hasSickDisk(BrokerId broker, DirectoryId directory) {
+        BrokerHealthHistory own = brokers.get(broker);
+        return own.latest().disks().stream()
+                .filter(disk -> disk.id().equals(directory) && isSlow(broker, disk))
+                .anyMatch(disk -> !isSaturated(broker, disk, own.worstReading(disk).oldestMs()));
+    }
+
     /** The measured times include waits for a processor, so they must be longer where the threads are short of one. */
     private boolean isSlow(BrokerId broker, OfDisk disk) {
         BrokerHealthHistory own = brokers.get(broker);
@@ -128,7 +139,10 @@ final class SlownessCauseFinder {
         return found;
     }
 
-    /** A busy disk is sick only if it stands still at times, although it has no more to write than the others. */
+    /**
+     * A busy disk is sick only if another one does the same work much faster, or if it stands still at times although it
+     * has no more to write than the others.
+     */
     private boolean isSaturated(BrokerId broker, OfDisk disk, long longestMs) {
         long usualRate = usual(
                 broker,
@@ -138,7 +152,19 @@ final class SlownessCauseFinder {
                         .orElse(0));
         long rate = disk.flushedBytesPerSecond();
         return rate >= BUSY_BYTES_PER_SECOND
-                && (longestMs < settings.nearStallMs() || rate >= usualRate + usualRate / 10);
+                && (longestMs < settings.nearStallMs() || rate >= usualRate + usualRate / 10)
+                && !hasFasterPeer(broker, disk);
+    }
+
+    /** Returns true if a disk of another broker has about as much to write, or more, and is much faster. */
+    private boolean hasFasterPeer(BrokerId broker, OfDisk disk) {
+        long operationMs = brokers.get(broker).usualOperationMs(disk);
+        return brokers.keySet().stream()
+                .filter(other -> !other.equals(broker))
+                .map(brokers::get)
+                .anyMatch(other -> other.latest().disks().stream()
+                        .filter(peer -> disk.flushedBytesPerSecond() < peer.flushedBytesPerSecond() * 11 / 10)
+                        .anyMatch(peer -> FASTER_FACTOR * other.usualOperationMs(peer) <= operationMs));
     }
 
     // ---- links

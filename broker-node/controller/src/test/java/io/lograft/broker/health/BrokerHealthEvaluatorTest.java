@@ -134,20 +134,21 @@ final class BrokerHealthEvaluatorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 2, 100", "400, 600, 100", "2000, 2000, 200"})
-    void aSaturatedNetworkOrDiskIsNotSick(long oldestMs, long fsyncMs, long megabytesOfThird) {
-        disk(1, 0, 2, 100_000_000);
-        disk(2, 0, 2, 100_000_000);
+    @CsvSource({"0, 2, 100, 2", "400, 600, 120, 2", "400, 600, 100, 200", "2000, 2000, 200, 2"})
+    void aSaturatedNetworkOrDiskIsNotSick(long oldestMs, long fsyncMs, long megabytesOfThird, long fsyncMsOfOthers) {
+        disk(1, 0, fsyncMsOfOthers, 100_000_000);
+        disk(2, 0, fsyncMsOfOthers, 100_000_000);
         disk(3, oldestMs, fsyncMs, megabytesOfThird * 1_000_000);
         waits(1, 3, 10_000);
         assertThat(after(60_000)).isEmpty();
     }
 
-    @Test
-    void aDiskThatStuttersUnderHeavyLoadIsSick() {
+    @ParameterizedTest
+    @CsvSource({"2000, 2, 100", "2000, 2, 80", "400, 600, 100", "100, 200, 80"})
+    void aDiskThatStuttersOrIsSlowUnderHeavyLoadIsSick(long oldestMs, long fsyncMs, long megabytesOfSecond) {
         disk(1, 0, 2, 100_000_000);
-        disk(2, 0, 2, 100_000_000);
-        disk(3, 2_000, 2, 100_000_000);
+        disk(2, 0, 2, megabytesOfSecond * 1_000_000);
+        disk(3, oldestMs, fsyncMs, 100_000_000);
         waits(1, 3, 6_000);
         assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
     }
@@ -179,6 +180,18 @@ final class BrokerHealthEvaluatorTest {
         assertThat(after(1_000)).isEmpty();
         disk(3, 0, 200, 0);
         assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
+    }
+
+    @Test
+    void aSlowDiskStaysExcludedWhileOlderLeadersMayReportNoWaits() {
+        form(Feature.SLOW_BROKERS.version() - 1);
+        disk(3, 0, 200, 0);
+        waits(1, 3, 5_000);
+        after(250);
+        commits(1, IDLE.commits());
+        assertThat(after(60_000)).containsExactly("3 SLOW_DISK EXCLUDED");
+        well(3);
+        assertThat(after(60_000)).isEmpty();
     }
 
     @Test
