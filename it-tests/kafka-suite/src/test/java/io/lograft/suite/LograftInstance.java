@@ -39,6 +39,13 @@ final class LograftInstance implements ClusterInstance {
         cluster = RunningCluster.ready(ClusterShape.of(config, test));
     }
 
+    /** There is nothing to check if the brokers did not start. */
+    void verifyNoNeedlessCures() {
+        if (cluster != null) {
+            cluster.brokers().verifyNoNeedlessCures();
+        }
+    }
+
     @Override
     public Type type() {
         return Type.KRAFT;
