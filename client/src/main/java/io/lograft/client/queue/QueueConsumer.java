@@ -96,7 +96,7 @@ public final class QueueConsumer implements AutoCloseable {
                 found.getMetadataIndex(),
                 options.recordsMax,
                 options.hasReceipts,
-                new ClientQueueWorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
+                new ClientQueueWorkerSettings.Memory(memory::tryTake, memory::release, memory::bytesMax));
         QueueWorkerRuntime started = new QueueWorkerRuntime(
                 session, settings, QueueAdminCalls::exception, warning -> warningListener.accept(warning));
         if (isRenewing) {

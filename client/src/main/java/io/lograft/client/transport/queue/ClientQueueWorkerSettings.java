@@ -3,6 +3,7 @@ package io.lograft.client.transport.queue;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * The internal configuration of an SDK queue worker (a share group consumer).
@@ -21,6 +22,6 @@ public record ClientQueueWorkerSettings(
         boolean keepsLeases,
         Memory memory) {
 
-    /** Limits the batches that the worker holds. */
-    public record Memory(LongPredicate tryTake, LongConsumer release, long bytesMax) {}
+    /** Limits the batches that the worker holds. The limit may change while the worker runs. */
+    public record Memory(LongPredicate tryTake, LongConsumer release, LongSupplier bytesMax) {}
 }

@@ -76,11 +76,12 @@ final class LeasedRecordDecoder {
                 .isPresent();
         int plainBytes = isLarge ? batch.plainSizeBytes() : cursor.decompressedBytes();
         long bytes = (long) Math.max(0, plainBytes) + batch.sizeBytes();
-        if (bytes > memory.bytesMax()) {
+        long bytesMax = memory.bytesMax().getAsLong();
+        if (bytes > bytesMax) {
             return failure(
                     ErrorCode.RECORD_TOO_LARGE,
                     "the batch at offset " + batch.baseOffset() + " takes " + bytes
-                            + " bytes to read, but the memory for one worker is " + memory.bytesMax());
+                            + " bytes to read, but the memory for one worker is " + bytesMax);
         }
         if (!memory.tryTake().test(bytes)) {
             return FetchedChunk.NO_MEMORY;
