@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  * Finds the keys of one listing that one manifest does not reference, directly or through its pages. It asks only for
  * the pages whose offsets include such a key, one at a time, and keeps none of them.
  */
-final class UnreferencedKeyFinder {
+public final class UnreferencedKeyFinder {
     /** A listed key with its parts. */
-    record Candidate(String key, RemoteObjectKeys.Name name) {}
+    public record Candidate(String key, RemoteObjectKeys.Name name) {}
 
     /** The keys that only this page can reference. */
     private record Lookup(RemoteObject page, List<Candidate> candidates) {}
@@ -26,27 +26,27 @@ final class UnreferencedKeyFinder {
     private final Deque<Lookup> lookups = new ArrayDeque<>();
     private final List<String> unreferenced = new ArrayList<>();
 
-    UnreferencedKeyFinder(List<Candidate> candidates, List<RemoteObject> manifestEntries) {
+    public UnreferencedKeyFinder(List<Candidate> candidates, List<RemoteObject> manifestEntries) {
         classify(candidates, manifestEntries);
     }
 
     /** Returns the page that is needed next, or empty if {@link #unreferenced} is complete. */
-    Optional<RemoteObject> nextPage() {
+    public Optional<RemoteObject> nextPage() {
         return Optional.ofNullable(lookups.peek()).map(Lookup::page);
     }
 
     /** Takes the entries of {@link #nextPage}. */
-    void pageLoaded(List<RemoteObject> entries) {
+    public void pageLoaded(List<RemoteObject> entries) {
         Lookup lookup = lookups.remove();
         classify(lookup.candidates(), entries);
     }
 
     /** Keeps all keys that {@link #nextPage} may reference. Returns that page. */
-    RemoteObject skipPage() {
+    public RemoteObject skipPage() {
         return lookups.remove().page();
     }
 
-    List<String> unreferenced() {
+    public List<String> unreferenced() {
         return List.copyOf(unreferenced);
     }
 

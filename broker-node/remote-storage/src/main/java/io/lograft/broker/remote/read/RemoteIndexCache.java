@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.read;
 
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -22,9 +23,6 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 final class RemoteIndexCache {
-    /** The heap that one entry of a manifest takes. */
-    static final int ENTRY_BYTES = 256;
-
     private record CacheEntry(Object value, long sizeBytes) {}
 
     private final RemoteObjectDownloader downloader;
@@ -59,7 +57,7 @@ final class RemoteIndexCache {
                     keep(
                             partition,
                             new CachedManifest(span.manifestKey(), manifest),
-                            (manifest.entries().size() + 4L) * ENTRY_BYTES);
+                            (manifest.entries().size() + 4L) * MemoryPlan.MANIFEST_ENTRY_BYTES);
                     return manifest;
                 }));
     }
@@ -90,7 +88,7 @@ final class RemoteIndexCache {
     }
 
     private List<RemoteObject> keepPage(RemoteObject page, List<RemoteObject> objects) {
-        keep(page.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
+        keep(page.key(), new Page(objects), (long) objects.size() * MemoryPlan.MANIFEST_ENTRY_BYTES);
         return objects;
     }
 
@@ -106,7 +104,7 @@ final class RemoteIndexCache {
         return find(object.key(), RemoteObjectIndex.class)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> downloader.index(object).thenApply(index -> {
-                    keep(object.key(), index, ENTRY_BYTES + 2L * object.indexBytes());
+                    keep(object.key(), index, MemoryPlan.MANIFEST_ENTRY_BYTES + 2L * object.indexBytes());
                     return index;
                 }));
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.read;
 
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.read.RemoteChunkCache.Position;
 import java.util.List;
@@ -39,12 +40,12 @@ final class UpcomingEntryCache {
     private long entryCount;
 
     UpcomingEntryCache(long bytesMax, LongSupplier nowMs) {
-        this.entriesMax = bytesMax / RemoteIndexCache.ENTRY_BYTES;
+        this.entriesMax = bytesMax / MemoryPlan.MANIFEST_ENTRY_BYTES;
         this.nowMs = nowMs;
     }
 
     synchronized long usedBytes() {
-        return entryCount * RemoteIndexCache.ENTRY_BYTES;
+        return entryCount * MemoryPlan.MANIFEST_ENTRY_BYTES;
     }
 
     /** Returns the kept entries from the one that holds the position, or an empty list. */

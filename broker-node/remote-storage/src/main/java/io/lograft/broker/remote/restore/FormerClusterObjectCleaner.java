@@ -2,9 +2,9 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.DeletionGracePeriod;
+import io.lograft.broker.remote.UnreferencedKeyFinder;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.BucketLeaseKey;
-import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -17,9 +17,7 @@ import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.Backoff;
 import io.lograft.model.PartitionId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
@@ -145,13 +143,14 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         if (obsolete.isEmpty() || !pointer.hasManifest()) {
             return delete(obsolete.stream());
         }
-        Map<String, RemoteObjectKeys.Name> unnamed = new LinkedHashMap<>();
-        obsolete.forEach(key -> unnamed.put(key, RestoreManifestSelection.nameOf(key)));
+        List<UnreferencedKeyFinder.Candidate> candidates = obsolete.stream()
+                .map(key -> new UnreferencedKeyFinder.Candidate(key, RestoreManifestSelection.nameOf(key)))
+                .toList();
         return context.bucket()
                 .downloads()
                 .storedManifest(pointer.manifestKey())
-                .thenCompose(manifest -> removeNamed(manifest.entries(), unnamed))
-                .thenCompose(done -> delete(unnamed.keySet().stream()));
+                .thenCompose(manifest -> unreferenced(new UnreferencedKeyFinder(candidates, manifest.entries())))
+                .thenCompose(unnamed -> delete(unnamed.stream()));
     }
 
     /** An object that a tier does not name may have been uploaded after the restore, so it stays until its offsets expire. */
@@ -164,35 +163,14 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
                 .isPresent();
     }
 
-    /**
-     * Removes the keys that these entries name, directly or through pages. The number in the key of an object or a page is
-     * its base offset, so only the pages that hold such a number are read.
-     */
-    private CompletableFuture<Void> removeNamed(List<RemoteObject> entries, Map<String, RemoteObjectKeys.Name> keys) {
-        entries.forEach(entry -> keys.remove(entry.key()));
-        List<RemoteObject> pages = entries.stream()
-                .filter(RemoteObject::isPage)
-                .filter(page -> keys.values().stream().anyMatch(name -> mayName(page, name)))
-                .toList();
-        return AsyncLoops.each(pages, 1, page -> removeNamedBy(page, keys)).thenApply(all -> null);
-    }
-
-    /** A lost page keeps all keys within its offsets, because a rebuilt manifest may need them. */
-    private CompletableFuture<Void> removeNamedBy(RemoteObject page, Map<String, RemoteObjectKeys.Name> keys) {
-        return RemoteObjectDownloader.unlessLost(context.bucket().downloads().page(page))
-                .thenCompose(entries -> {
-                    if (entries.isPresent()) {
-                        return removeNamed(entries.get(), keys);
-                    }
-                    keys.values().removeIf(name -> mayName(page, name));
-                    return CompletableFuture.completedFuture(null);
-                });
-    }
-
-    private static boolean mayName(RemoteObject page, RemoteObjectKeys.Name name) {
-        return !name.kind().equals(RemoteObjectKeys.MANIFEST)
-                && name.number() >= page.baseOffset()
-                && name.number() < page.nextOffset();
+    /** Gives the finder its pages. A lost page keeps all keys within its offsets, because a rebuilt manifest may need them. */
+    private CompletableFuture<List<String>> unreferenced(UnreferencedKeyFinder finder) {
+        return finder.nextPage()
+                .map(page -> RemoteObjectDownloader.unlessLost(
+                                context.bucket().downloads().page(page))
+                        .thenAccept(entries -> entries.ifPresentOrElse(finder::pageLoaded, finder::skipPage))
+                        .thenCompose(loaded -> unreferenced(finder)))
+                .orElseGet(() -> CompletableFuture.completedFuture(finder.unreferenced()));
     }
 
     private CompletableFuture<Void> delete(Stream<String> keys) {

@@ -1,7 +1,5 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.metadata.image.ClusterImage;
@@ -11,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,7 +31,8 @@ final class NewestManifestFinder {
     /** The newest known generation of each partition that fills a listing. */
     private final Map<PartitionId, Long> largeGenerations = new ConcurrentHashMap<>();
 
-    private final AtomicReference<CompletableFuture<?>> lastFullListing = new AtomicReference<>(completedFuture(null));
+    /** All keys of a large partition take much memory, so these partitions wait for each other. */
+    private final AsyncMutex fullListings = new AsyncMutex();
 
     /** {@code saved} is the cluster's metadata backup. */
     NewestManifestFinder(RestoreBucketLister bucket, ClusterImage saved) {
@@ -65,21 +63,12 @@ final class NewestManifestFinder {
                 .find(generation)
                 .thenCompose(found -> {
                     if (found.isEmpty()) {
-                        return amongAllKeysInTurn(id, work);
+                        return fullListings.run(() -> amongAllKeys(id, work));
                     }
                     RestorableRemoteLog log = found.get().manifests().chosen().orElseThrow();
                     largeGenerations.put(id, log.pointer().generation());
                     return work.apply(found.get());
                 });
-    }
-
-    /** All keys of a large partition take much memory, so these partitions wait for each other. */
-    private <T> CompletableFuture<T> amongAllKeysInTurn(PartitionId id, Function<Selected, CompletableFuture<T>> work) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        return lastFullListing
-                .getAndSet(over)
-                .thenCompose(turn -> amongAllKeys(id, work))
-                .whenComplete((result, failure) -> over.complete(null));
     }
 
     private <T> CompletableFuture<T> amongAllKeys(PartitionId id, Function<Selected, CompletableFuture<T>> work) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Copies a restored partition's manifest (the list of its objects in remote storage), with a few of the sub-lists called
@@ -29,7 +28,7 @@ final class RestoreManifestCopier {
 
     private final RestoreContext context;
     private final RestorableRemoteLogFinder finder;
-    private final AtomicReference<CompletableFuture<?>> lastCopy = new AtomicReference<>(completedFuture(null));
+    private final AsyncMutex objectCopies = new AsyncMutex();
 
     RestoreManifestCopier(RestoreContext context, RestorableRemoteLogFinder finder) {
         this.context = context;
@@ -115,13 +114,10 @@ final class RestoreManifestCopier {
 
     /** An object is in memory as a whole, so the copies wait for each other. One that is lost keeps its entry. */
     private CompletableFuture<RemoteObject> copyObject(RemoteObject object, RemoteObjectKeys keys) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        return lastCopy.getAndSet(over)
-                .thenCompose(turn -> RemoteObjectDownloader.unlessLost(store().get(object.key())))
+        return objectCopies.run(() -> RemoteObjectDownloader.unlessLost(store().get(object.key()))
                 .thenCompose(bytes -> bytes.map(whole -> put(keys, RemoteObjectKeys.OBJECT, object.baseOffset(), whole)
                                 .thenApply(object::under))
-                        .orElseGet(() -> completedFuture(object)))
-                .whenComplete((copy, failure) -> over.complete(null));
+                        .orElseGet(() -> completedFuture(object))));
     }
 
     /** A page that is lost keeps its entry, so that its readers get an error that names it. */
