@@ -2,6 +2,7 @@ package io.lograft.broker.remote;
 
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.model.Backoff;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ final class LostPageTracker {
 
     private long skippedUntilMs;
     private long foreignRebuildAtMs = Long.MIN_VALUE;
+    private long interruptedPauseMs;
 
     LostPageTracker(RemoteObjectKeys keys, RemoteLogLimits limits) {
         this.keys = keys;
@@ -62,6 +64,12 @@ final class LostPageTracker {
         }
         foreignRebuildAtMs = nowMs + limits.sweepIntervalMs();
         return true;
+    }
+
+    /** Shortens the pause after a rebuild that the store did not answer, because that says nothing about the objects. */
+    void rebuildInterrupted(long nowMs) {
+        interruptedPauseMs = new Backoff(limits.deleteDelayMs(), limits.sweepIntervalMs()).afterMs(interruptedPauseMs);
+        foreignRebuildAtMs = Math.min(foreignRebuildAtMs, nowMs + interruptedPauseMs);
     }
 
     /** A page that has expired, or that was replaced by its entries, is deleted and not lost. */

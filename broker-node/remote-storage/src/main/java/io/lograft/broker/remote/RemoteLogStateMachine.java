@@ -433,7 +433,12 @@ public final class RemoteLogStateMachine {
                     collector.deleted(deletion.keys());
                 }
             }
-            case RemoteLogEvent.Failed failed -> failed(effect, nowMs);
+            case RemoteLogEvent.Failed failed -> {
+                failed(effect, nowMs);
+                if (effect instanceof RemoteLogEffect.FindObjects) {
+                    lostPages.rebuildInterrupted(nowMs);
+                }
+            }
             case RemoteLogEvent.Lost lost -> {
                 failed(effect, nowMs);
                 if (effect instanceof RemoteLogEffect.FindObjects) {

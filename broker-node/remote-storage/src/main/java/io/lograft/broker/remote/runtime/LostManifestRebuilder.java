@@ -3,17 +3,20 @@ package io.lograft.broker.remote.runtime;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.runtime.ReverseObjectLister.Stored;
 import io.lograft.broker.remote.store.AsyncObjectStore;
-import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -22,13 +25,13 @@ import java.util.function.Predicate;
  *
  * <p>Each upload begins where the last committed upload ended, but failed uploads may have left other objects behind.
  * So the predecessor of a committed object must end where that object begins. If several do, the one with the latest
- * leader epoch has the committed records. An instance runs one search, on one thread at a time.
+ * leader epoch has the committed records.
+ *
+ * <p>It holds one listing for each cluster, and one entry for each page. An instance runs one search, on one thread at a time.
  */
 final class LostManifestRebuilder {
     /** How many objects are opened for one step. Only failed uploads lie between the right ones. */
     private static final int CANDIDATES_MAX = 64;
-
-    private record Stored(ObjectStore.Listed listed, RemoteObjectKeys.Name name) {}
 
     private static final Comparator<Stored> OLDEST_FIRST = Comparator.comparing(
             Stored::name,
@@ -39,8 +42,8 @@ final class LostManifestRebuilder {
     private final RemoteObjectDownloader downloader;
     private final RemoteExtent extent;
 
-    /** The greatest base offset first, and of those the latest leader epoch, and then this cluster's own. */
-    private final Deque<Stored> candidates = new ArrayDeque<>();
+    /** One for each cluster that has written to the partition. This cluster's own is the first. */
+    private final List<ReverseObjectLister> listers = new ArrayList<>();
 
     private final Map<Long, RemoteObject> pagesByEnd = new HashMap<>();
     private final Deque<RemoteObject> found = new ArrayDeque<>();
@@ -52,6 +55,7 @@ final class LostManifestRebuilder {
         this.store = store;
         this.downloader = new RemoteObjectDownloader(store);
         this.extent = extent;
+        this.inheritedEnd = extent.endOffset();
     }
 
     /**
@@ -60,62 +64,55 @@ final class LostManifestRebuilder {
      * @param formerPrefixes of the clusters that this one was restored from
      */
     CompletableFuture<List<RemoteObject>> run(String prefix, List<String> formerPrefixes) {
-        CompletableFuture<Void> listed = store.listAll(prefix).thenCompose(keys -> {
-            inheritedEnd = firstUploadedOffset(keys);
-            return note(keys, objects -> true);
+        CompletableFuture<Void> listed = addLister(prefix, name -> true).scan(keys -> {
+            inheritedEnd = Math.min(inheritedEnd, firstUploadedOffset(keys));
+            return notePages(keys, objects -> true);
         });
         for (String former : formerPrefixes) {
-            listed = listed.thenCompose(before -> store.listAll(former))
-                    .thenCompose(keys -> note(
-                            keys.stream().filter(key -> isInherited(key.key())).toList(), this::isInheritedPage));
+            ReverseObjectLister lister = addLister(former, this::isInherited);
+            listed = listed.thenCompose(before -> lister.scan(keys -> notePages(keys, this::isInheritedPage)));
         }
-        return listed.thenCompose(done -> {
-            List<Stored> sorted =
-                    candidates.stream().sorted(OLDEST_FIRST.reversed()).toList();
-            candidates.clear();
-            candidates.addAll(sorted);
-            return findBelow(extent.endOffset(), 0);
-        });
+        return listed.thenCompose(done -> findBelow(extent.endOffset(), 0));
+    }
+
+    private ReverseObjectLister addLister(String prefix, Predicate<RemoteObjectKeys.Name> isWanted) {
+        listers.add(new ReverseObjectLister(store, prefix, isWanted.and(name -> name.number() < extent.endOffset())));
+        return listers.getLast();
     }
 
     /** A former cluster may have run on. At the offsets that it uploaded then, this log has a later leader epoch. */
-    private boolean isInherited(String key) {
-        return RemoteObjectKeys.parse(key)
-                .filter(name -> name.number() < extent.endOfEpoch((int) name.leaderEpoch()))
-                .isPresent();
+    private boolean isInherited(RemoteObjectKeys.Name name) {
+        return name.number() < extent.endOfEpoch((int) name.leaderEpoch());
     }
 
     private boolean isInheritedPage(List<RemoteObject> objects) {
         return objects.getLast().nextOffset() <= inheritedEnd
-                && objects.stream().allMatch(object -> isInherited(object.key()));
+                && objects.stream()
+                        .allMatch(object -> RemoteObjectKeys.parse(object.key())
+                                .filter(this::isInherited)
+                                .isPresent());
     }
 
     /** A trimmed object does not count, because it may be the copy of an inherited one. */
-    private long firstUploadedOffset(List<ObjectStore.Listed> keys) {
+    private long firstUploadedOffset(List<Stored> keys) {
         return keys.stream()
-                .map(ObjectStore.Listed::key)
-                .filter(key -> key.endsWith(RemoteObjectKeys.OBJECT) && !RemoteObjectKeys.isTrimmed(key))
-                .flatMap(key -> RemoteObjectKeys.parse(key).stream())
-                .mapToLong(RemoteObjectKeys.Name::number)
+                .filter(key -> ReverseObjectLister.isObject(key)
+                        && !RemoteObjectKeys.isTrimmed(key.listed().key()))
+                .mapToLong(key -> key.name().number())
                 .min()
                 .orElse(extent.endOffset());
     }
 
-    private CompletableFuture<Void> note(List<ObjectStore.Listed> keys, Predicate<List<RemoteObject>> isUsablePage) {
+    private CompletableFuture<Void> notePages(List<Stored> keys, Predicate<List<RemoteObject>> isUsablePage) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (ObjectStore.Listed listed : keys) {
-            RemoteObjectKeys.Name name = RemoteObjectKeys.parse(listed.key())
-                    .filter(parsed -> parsed.isWhole() && parsed.number() < extent.endOffset())
-                    .orElse(null);
-            if (name != null && name.kind().equals(RemoteObjectKeys.OBJECT)) {
-                candidates.add(new Stored(listed, name));
-            } else if (name != null
-                    && name.kind().equals(RemoteObjectKeys.PAGE)
-                    && name.number() > extent.startOffset()) {
-                // A page that holds the start may have been unfolded, and be about to be deleted.
-                done = done.thenCompose(before -> RemoteObjectDownloader.unlessLost(downloader.page(listed.key())))
+        for (Stored stored : keys) {
+            String key = stored.listed().key();
+            // A page that holds the start may have been unfolded, and be about to be deleted.
+            if (stored.name().kind().equals(RemoteObjectKeys.PAGE)
+                    && stored.name().number() > extent.startOffset()) {
+                done = done.thenCompose(before -> RemoteObjectDownloader.unlessLost(downloader.page(key)))
                         .thenAccept(page -> page.filter(isUsablePage)
-                                .map(objects -> RemoteObject.page(listed.key(), objects))
+                                .map(objects -> RemoteObject.page(key, objects))
                                 // A page of pages may list one that is lost.
                                 .filter(entry -> !entry.isPageOfPages())
                                 // This cluster's own pages come first, and are preferred.
@@ -129,19 +126,31 @@ final class LostManifestRebuilder {
         if (end <= extent.startOffset()) {
             return CompletableFuture.completedFuture(List.copyOf(found));
         }
-        while (!candidates.isEmpty() && candidates.getFirst().name().number() >= end) {
-            candidates.removeFirst();
+        return takeCandidateBelow(end).thenCompose(candidate -> {
+            if (candidate.isEmpty() || openedCount == CANDIDATES_MAX) {
+                return CompletableFuture.failedFuture(new ObjectStoreException(
+                        ObjectStoreException.Kind.MISSING,
+                        "the manifest cannot be rebuilt, because remote storage has no intact object that ends with offset "
+                                + (end - 1) + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE));
+            }
+            return RemoteObjectDownloader.unlessLost(open(candidate.get()))
+                    .thenCompose(object -> object.filter(any -> any.nextOffset() == end)
+                            .map(this::take)
+                            .orElseGet(() -> findBelow(end, openedCount + 1)));
+        });
+    }
+
+    /** Prefers the greatest base offset, then the latest leader epoch, and then this cluster's own object. */
+    private CompletableFuture<Optional<Stored>> takeCandidateBelow(long end) {
+        CompletableFuture<Void> ready = CompletableFuture.completedFuture(null);
+        for (ReverseObjectLister lister : listers) {
+            ready = ready.thenCompose(before -> lister.seekBelow(end));
         }
-        if (candidates.isEmpty() || openedCount == CANDIDATES_MAX) {
-            return CompletableFuture.failedFuture(new ObjectStoreException(
-                    ObjectStoreException.Kind.MISSING,
-                    "the manifest cannot be rebuilt, because remote storage has no intact object that ends with offset "
-                            + (end - 1) + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE));
-        }
-        return RemoteObjectDownloader.unlessLost(open(candidates.removeFirst()))
-                .thenCompose(object -> object.filter(any -> any.nextOffset() == end)
-                        .map(this::take)
-                        .orElseGet(() -> findBelow(end, openedCount + 1)));
+        return ready.thenApply(all -> listers.stream()
+                .filter(lister -> lister.peek().isPresent())
+                .reduce(BinaryOperator.maxBy(
+                        Comparator.comparing(lister -> lister.peek().orElseThrow(), OLDEST_FIRST)))
+                .map(ReverseObjectLister::take));
     }
 
     /** Takes an object, and the pages before it. So the last entry of the manifest is no page. */

@@ -252,7 +252,7 @@ final class RemoteLogRuntime {
         return done.thenCompose(before -> put(store.key(), RemoteManifestCodec.encode(store.manifest())));
     }
 
-    /** A search holds all keys of the partition in memory, so it takes a turn like a step of a sweep. */
+    /** A search holds a listing in memory, so it takes a turn like a step of a sweep. */
     private CompletableFuture<RemoteLogEvent> findObjectsInTurn(RemoteLogEffect.FindObjects find) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<RemoteLogEvent> found = turn.thenCompose(

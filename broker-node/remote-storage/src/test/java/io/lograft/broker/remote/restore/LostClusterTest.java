@@ -435,6 +435,23 @@ final class LostClusterTest {
     }
 
     @Test
+    void aRebuildThatTheStoreDidNotAnswerDoesNotUseUpTheDailyOne() {
+        RemoteObject page = restoreWithManyPages().getFirst();
+        lose(page.key()::equals);
+        second.store.refuses = call -> call.startsWith("list cluster/");
+        assertThat(second.readFrom(page.baseOffset())).isEmpty();
+        second.pass(10_000);
+        assertThat(second.store.calls).anyMatch(second.store.refuses);
+
+        second.store.refuses = call -> false;
+        second.pass(10_000);
+        second.readFrom(page.baseOffset());
+        second.pass(5_000);
+
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 800));
+    }
+
+    @Test
     void aLostPageOfTheOriginalIsReplacedByItsObjects() {
         RemoteObject page = restoreWithManyPages().getFirst();
         lose(page.key()::equals);
