@@ -30,10 +30,13 @@ public final class MirrorOffsetCommitPolicy {
 
     /**
      * Returns the source offsets that must be compared with the local group's; {@code ends} has the partitions that are
-     * being mirrored.
+     * being mirrored. Forgets the partitions for which the source has no offset any more, such as those of deleted topics.
      */
     public Map<TopicPartition, Position> due(
             String group, Map<TopicPartition, Position> source, Map<TopicPartition, Long> ends, long nowMs) {
+        if (handled.containsKey(group)) {
+            handled.get(group).keySet().retainAll(source.keySet());
+        }
         Map<TopicPartition, Position> due = new TreeMap<>();
         source.forEach((partition, position) -> {
             if (position.offset() >= 0 && ends.containsKey(partition)) {

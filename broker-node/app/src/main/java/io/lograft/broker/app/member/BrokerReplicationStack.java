@@ -32,6 +32,7 @@ import io.lograft.broker.replica.runtime.JournalFlushBatcher;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
@@ -142,6 +143,15 @@ public final class BrokerReplicationStack {
         leaders = new FollowerToLeaderStreams(loop, peers, registry, this::hello);
         session.addListener(new LiveBrokerNotifier(self, leaders::keepOpen));
         followers = new ReplicationServer(session::clusterId, registry);
+        registry.watch(new LocalReplicaRegistry.Watcher() {
+            @Override
+            public void added(ReplicaRuntime runtime) {}
+
+            @Override
+            public void removed(ReplicaRuntime runtime) {
+                followers.forget(runtime.id());
+            }
+        });
         hosts = new LogDirectoryRegistry(loop, environment.storages(), environment.fatal());
         replicas = new HostedReplicas(session, loop, hosts, interceptors.lifecycles());
         moves = new DirectoryMoveScheduler(

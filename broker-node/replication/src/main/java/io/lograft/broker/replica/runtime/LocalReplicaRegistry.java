@@ -9,17 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The replicas that run in this broker. Safe for use by several threads. */
 public final class LocalReplicaRegistry implements ReplicaInbox {
     private static final long FOLLOW_NUMBERS_PER_RUN = 1L << 32;
 
     private final Map<PartitionId, ReplicaRuntime> runtimes = new ConcurrentHashMap<>();
-    /**
-     * The first Follow number of each replica's last run. It survives a directory move, because a leader accepts no
-     * number twice.
-     */
-    private final Map<PartitionId, Long> followNumbers = new ConcurrentHashMap<>();
+    /** The first Follow number of the last run of any replica. A leader accepts no number twice, also after a directory move. */
+    private final AtomicLong followNumbers = new AtomicLong();
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
@@ -33,9 +31,9 @@ public final class LocalReplicaRegistry implements ReplicaInbox {
         return Optional.ofNullable(runtimes.get(partition));
     }
 
-    /** Reserves a range of Follow numbers that this process has not used for the partition, and returns the first. */
-    public long firstFollowNumber(PartitionId partition) {
-        return followNumbers.merge(partition, FOLLOW_NUMBERS_PER_RUN, Long::sum);
+    /** Reserves a range of Follow numbers that this process has not used, and returns the first. */
+    public long firstFollowNumber() {
+        return followNumbers.addAndGet(FOLLOW_NUMBERS_PER_RUN);
     }
 
     /** All replicas now. */

@@ -55,6 +55,10 @@ public final class CatchUpSendThrottle {
             return queuedBytes - bytes;
         }
 
+        private boolean isEmpty(long nowMs) {
+            return waitMs(queuedBytes, nowMs) == 0;
+        }
+
         private long waitMs(double position, long nowMs) {
             serve(nowMs);
             return (long) Math.ceil(Math.max(0, position - servedBytes) * 1_000 / bytesPerSecond);
@@ -107,13 +111,14 @@ public final class CatchUpSendThrottle {
     synchronized Reservation reserve(Limits limits, long bytes, long nowMs) {
         reservedBytes += bytes;
         if (limits.reassignmentRate() > 0) {
-            byReassignmentRate.values().removeIf(queue -> queue.waitMs(queue.queuedBytes, nowMs) == 0);
+            byReassignmentRate.values().removeIf(queue -> queue.isEmpty(nowMs));
             RateQueue queue = byReassignmentRate.computeIfAbsent(limits.reassignmentRate(), rate -> new RateQueue());
             return new Reservation(
                     limits.reassignmentRate(),
                     bytes,
                     Map.of(queue, queue.join(bytes, (double) limits.reassignmentRate(), nowMs)));
         }
+        receivers.values().removeIf(queue -> queue.isEmpty(nowMs));
         RateQueue receiver = receivers.computeIfAbsent(limits.receiver(), broker -> new RateQueue());
         return new Reservation(
                 0,

@@ -56,6 +56,11 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
         this.inbox = inbox;
     }
 
+    /** Forgets a replica that has stopped. A stream lasts for months, and would keep the id of each deleted partition. */
+    public void forget(PartitionId partition) {
+        streams.values().forEach(stream -> stream.forget(partition));
+    }
+
     /** Limits the sending to replicas that catch up. */
     public CatchUpSendThrottle throttle() {
         return throttle;

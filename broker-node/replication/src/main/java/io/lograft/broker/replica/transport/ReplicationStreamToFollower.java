@@ -147,6 +147,10 @@ public final class ReplicationStreamToFollower implements FlushableMessageStream
         followed.add(partition);
     }
 
+    synchronized void forget(PartitionId partition) {
+        followed.remove(partition);
+    }
+
     /** Removes and returns the partitions that wait for the stream to become ready. */
     synchronized Set<PartitionId> takeBlocked() {
         Set<PartitionId> taken = new TreeSet<>(blocked);

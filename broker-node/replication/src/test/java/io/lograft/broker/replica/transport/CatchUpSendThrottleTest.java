@@ -3,6 +3,8 @@ package io.lograft.broker.replica.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.BrokerId;
+import io.lograft.testing.Growth;
+import io.lograft.testing.ReachableObjects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -163,5 +165,27 @@ final class CatchUpSendThrottleTest {
         assertThat(Stream.generate(() -> slowdown.next(Double.NaN, true)).limit(10))
                 .last()
                 .isEqualTo(1.0);
+    }
+
+    @Test
+    void brokersThatHaveCaughtUpLeaveNothing() {
+        CatchUpSendThrottle sender = new CatchUpSendThrottle();
+        CatchUpReceiveThrottle receiver = new CatchUpReceiveThrottle();
+        sender.limit(RATE, 1);
+        receiver.limit(RATE, 1);
+
+        Growth.assertNone(
+                10,
+                step -> {
+                    nowMs += 60_000;
+                    CatchUpRateGrant granted = receiver.received(new BrokerId(step), nowMs);
+                    for (long reassignmentRate : List.of(0L, RATE + step)) {
+                        sender.reserve(
+                                new CatchUpSendThrottle.Limits(new BrokerId(step), reassignmentRate, granted),
+                                BATCH_BYTES,
+                                nowMs);
+                    }
+                },
+                () -> Map.of("sender", ReachableObjects.count(sender), "receiver", ReachableObjects.count(receiver)));
     }
 }
