@@ -2,6 +2,8 @@ package io.lograft.broker.log.state;
 
 import io.lograft.model.EpochStart;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +13,8 @@ import java.util.Optional;
  */
 public final class EpochHistory {
     public static final EpochHistory EMPTY = new EpochHistory(List.of());
+
+    private static final Comparator<EpochStart> BY_OFFSET = Comparator.comparingLong(EpochStart::startOffset);
 
     private final List<EpochStart> starts;
 
@@ -58,10 +62,9 @@ public final class EpochHistory {
 
     /** Epoch of the record at this offset, which is in the log; -1 below the first. */
     public int epochAt(long offset) {
-        int at = starts.size() - 1;
-        while (at >= 0 && starts.get(at).startOffset() > offset) {
-            at--;
-        }
+        // Reads and compactions ask for each batch, and a compacted log keeps the epochs of all its leaders.
+        int found = Collections.binarySearch(starts, new EpochStart(0, offset), BY_OFFSET);
+        int at = found >= 0 ? found : -found - 2;
         return at < 0 ? -1 : starts.get(at).epoch();
     }
 
