@@ -61,6 +61,7 @@ final class DelayedFetch {
     private final FetchStartPosition.Style style;
     private final FetchBufferPool.Loan loan;
     private final TenantFairSharePool.Lease lease;
+    private final Release release;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
     private final AtomicBoolean isCheckQueued = new AtomicBoolean();
@@ -104,11 +105,13 @@ final class DelayedFetch {
                 : FetchStartPosition.Style.REQUEST_WITHOUT_EMPTY_END;
         this.loan = environment.reader().buffers().loan();
         this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
+        this.release = new Release(loop, loan, lease);
         this.session = call.connection().fetchSession();
     }
 
     void begin() {
-        call.finished().thenRun(() -> loop.execute(this::release));
+        release.unended = this;
+        call.finished().thenRun(release::schedule);
         Errors refusal =
                 session.begin(request, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS ? Naming.IDS : Naming.NAMES);
         if (refusal != Errors.NONE) {
@@ -369,6 +372,7 @@ final class DelayedFetch {
     private void end() {
         if (!isEnded) {
             isEnded = true;
+            release.unended = null;
             if (timer != null) {
                 timer.cancel();
             }
@@ -376,9 +380,32 @@ final class DelayedFetch {
         }
     }
 
-    private void release() {
-        end();
-        loan.close();
-        lease.close();
+    /**
+     * Gives the memory back once the response is sent or dropped. It does not refer to a fetch that has ended, because
+     * that would keep an unread response in the heap, beside its copy in the network buffers.
+     */
+    private static final class Release {
+        private final EventLoop loop;
+        private final FetchBufferPool.Loan loan;
+        private final TenantFairSharePool.Lease lease;
+
+        /** Null once the fetch has ended. */
+        private DelayedFetch unended;
+
+        Release(EventLoop loop, FetchBufferPool.Loan loan, TenantFairSharePool.Lease lease) {
+            this.loop = loop;
+            this.loan = loan;
+            this.lease = lease;
+        }
+
+        void schedule() {
+            loop.execute(() -> {
+                if (unended != null) {
+                    unended.end();
+                }
+                loan.close();
+                lease.close();
+            });
+        }
     }
 }
