@@ -89,6 +89,37 @@ final class LogGrowthTest {
         });
     }
 
+    @Test
+    void aFollowerThatCatchesUpIsSentOnlyWhatItHasMissed() throws IOException {
+        assertDoesNotGrow(aged -> {
+            long end = aged.log().logEndOffset();
+            aged.harness.closeCleanly(end);
+            aged.harness.open(aged.nowMs);
+            return aged.recordBytesReadBy(() -> aged.log().read(end - 3, 1 << 20, end));
+        });
+    }
+
+    @Test
+    void aTruncationReplaysOnlyTheRecordsSinceTheLastSnapshot() throws IOException {
+        assertDoesNotGrow(aged -> {
+            aged.append(5);
+            return aged.recordBytesReadBy(() -> aged.log().truncateTo(aged.log().logEndOffset() - 2, aged.nowMs));
+        });
+    }
+
+    @Test
+    void anErasureReadsOnlyTheFirstSegment() throws IOException {
+        assertDoesNotGrow(aged -> {
+            long end = aged.log().logEndOffset();
+            aged.log().advanceLogStart(1);
+            aged.log().requestErasure();
+            aged.harness.checkpoint(end);
+            return aged.recordBytesReadBy(() -> assertThat(
+                            Compactions.begin(aged.log(), end, aged.nowMs).run().isErasure())
+                    .isTrue());
+        });
+    }
+
     private interface Cost {
         long of(AgedLog aged) throws IOException;
     }

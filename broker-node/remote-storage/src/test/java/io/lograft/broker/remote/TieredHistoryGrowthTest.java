@@ -181,6 +181,20 @@ final class TieredHistoryGrowthTest {
     }
 
     @Test
+    void aPurgeTakesTwoRequestsForEachListingAndLeavesNothingInTheMetadata() {
+        for (int objectCount : List.of(2_000, 20_000)) {
+            TieredBroker broker = new OldPartition(objectCount, USUAL).broker;
+            broker.store.calls.clear();
+            broker.deleteTopic();
+            broker.pass(SETTLE_MS);
+
+            assertThat(broker.image().remote().logs()).isEmpty();
+            assertThat(broker.image().remote().deletedTopics()).isEmpty();
+            assertThat(broker.store.calls).hasSizeBetween(objectCount / 1_000, 2 * (objectCount / 900 + 3));
+        }
+    }
+
+    @Test
     void uploadsContinueWhileAListingHangsAndItsKeysAreJudgedWhenItArrives() {
         OldPartition partition = new OldPartition(20, new RemoteLogLimits(1024, 3, 5_000, 60_000));
         TieredBroker broker = partition.broker;

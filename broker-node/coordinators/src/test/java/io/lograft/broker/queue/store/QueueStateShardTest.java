@@ -15,6 +15,8 @@ import io.lograft.proto.v1.QueuePage;
 import io.lograft.proto.v1.QueuePagesRead;
 import io.lograft.proto.v1.QueueReset;
 import io.lograft.proto.v1.QueueWrite;
+import io.lograft.testing.Growth;
+import io.lograft.testing.ReachableObjects;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -253,6 +255,32 @@ final class QueueStateShardTest {
         shard.sweep(turn);
 
         assertThat(liveKeyCount()).isZero();
+    }
+
+    @Test
+    void formerLeadersFinishedPagesAndDeletedTopicsLeaveNothing() {
+        Growth.assertNone(
+                10,
+                step -> {
+                    shard.handle(
+                            1,
+                            AskAboutQueueRequest.newBuilder()
+                                    .setQueue("guest-" + step)
+                                    .setTopicId(ByteString.copyFrom(new TopicId(1, step).toBytes()))
+                                    .setLoad(QueueLoad.newBuilder().setCreates(true))
+                                    .build(),
+                            turn);
+                    isTopicDeleted = true;
+                    shard.sweep(turn);
+                    isTopicDeleted = false;
+                    for (int epoch = 0; epoch < step; epoch++) {
+                        AskAboutQueueResponse loaded = load(epoch);
+                        write(loaded, 1, epoch, STATE);
+                        write(loaded, 2, epoch, ByteString.EMPTY);
+                    }
+                    shard.tick(turn);
+                },
+                () -> Map.of("objects", ReachableObjects.count(shard, this), "stored keys", liveKeyCount()));
     }
 
     private int remindersWithin(long ms) {

@@ -8,11 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
+import io.lograft.testing.Growth;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +70,20 @@ final class BackupsTest {
         assertThat(keys(broker, METADATA, "")).hasSize(10);
         assertThat(keys(broker, GROUPS, "")).hasSize(2);
         assertThat(backups.recency().offsetsSavedMs()).isEqualTo(newest().offsetsMs());
+    }
+
+    @Test
+    void earlierBackupsOfOffsetsAndSchemasCostTheNextOneNothing() {
+        new SchemaBackupWriter<>(
+                        RestoreRig.backupContext(broker),
+                        () -> Optional.of(new SchemaRegistryBackupFile(shards.hashCode(), ByteBuffer.allocate(100))),
+                        () -> CompletableFuture.completedFuture(null),
+                        state -> state)
+                .start();
+        Runnable change = () -> coordinate((int) broker.nowMs(), broker.nowMs());
+
+        Growth.assertNone(5, step -> change.run(), () -> RestoreRig.backupCosts(broker, change));
+        assertThat(keys(broker, BackupObjectKeys.SCHEMAS.prefix("cluster"), "")).hasSize(3);
     }
 
     @Test

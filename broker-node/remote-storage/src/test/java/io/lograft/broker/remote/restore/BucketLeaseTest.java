@@ -13,10 +13,12 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.testing.Growth;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -81,6 +83,22 @@ final class BucketLeaseTest {
 
     private static void assertRefused(CompletableFuture<Void> call, String why) {
         assertThat(call.exceptionNow()).isInstanceOf(ObjectStoreException.class).hasMessageContaining(why);
+    }
+
+    @Test
+    void earlierRenewalsLeaveNoLeases() {
+        Growth.assertNone(10, step -> original.pass(1_000), () -> {
+            original.store.calls.clear();
+            original.pass(5_000);
+            String prefix = BucketLeaseKey.prefix("cluster");
+            return Map.of(
+                    "leases",
+                    (long) RestoreRig.keys(original, prefix, "").size(),
+                    "requests",
+                    original.store.calls.stream()
+                            .filter(call -> call.contains(prefix))
+                            .count());
+        });
     }
 
     @Test

@@ -235,6 +235,24 @@ final class RestoreGrowthTest {
         assertThat(second.store.calls).as("after a restart").hasSizeLessThanOrEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {YOUNG, OLD})
+    void aCleanupAfterATakeOverPausesAfterEachListingAndReadsOnlyItsPages(int objectCount) {
+        lose(OldTieredHistory.brokerWith(objectCount, GENERATION));
+        restore(from("cluster").setTakeOver(true));
+        RestoreRig.backUp(second, List.of());
+        second.pass(5_000);
+        var cleanup = new FormerClusterObjectCleaner(RestoreRig.context(second), 0).run(second.image());
+
+        for (int pauses = 0; !cleanup.isDone(); pauses++) {
+            assertThat(pauses).isLessThan(objectCount / 900 + 5);
+            second.store.calls.clear();
+            second.pass(100);
+            assertThat(second.store.calls).hasSizeLessThan(20);
+        }
+        assertThat(keys(second, "cluster/", ".manifest")).isEmpty();
+    }
+
     @Test
     void aTakeOverKeepsThePagesThatWereNotCopied() {
         lose(OldTieredHistory.brokerWith(YOUNG, GENERATION));

@@ -30,6 +30,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.VerifyStorageRequest;
 import io.lograft.proto.v1.VerifyStorageResponse;
+import io.lograft.testing.Growth;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,6 +139,17 @@ final class RestorePointsTest {
         assertThat(RestoreRig.keys(broker, POINTS, "")).hasSize(3);
         assertThat(RestoreRig.keys(broker, BackupObjectKeys.GROUPS.prefix("cluster"), ""))
                 .isEmpty();
+    }
+
+    @Test
+    void earlierPointsAndBackupsOfTheMetadataCostTheNextOneNothing() {
+        Runnable change = () -> {
+            broker.alter("retention.bytes=" + (1_000_000 + broker.image().index()));
+            work(1);
+            assertThat(takeNow()).isInstanceOf(PointOutcome.Saved.class);
+        };
+
+        Growth.assertNone(12, step -> change.run(), () -> RestoreRig.backupCosts(broker, change));
     }
 
     @Test

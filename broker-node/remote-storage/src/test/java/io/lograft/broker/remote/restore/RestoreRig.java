@@ -24,6 +24,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -52,6 +53,26 @@ final class RestoreRig {
         return broker.store.objects.keySet().stream()
                 .filter(key -> key.startsWith(prefix) && key.endsWith(suffix))
                 .toList();
+    }
+
+    /** Returns the keys and bytes of the backups in the bucket, and the requests for them that a step makes. */
+    static Map<String, Long> backupCosts(TieredBroker broker, Runnable step) {
+        String prefix = BackupObjectKeys.ofCluster("cluster");
+        broker.store.calls.clear();
+        step.run();
+        List<String> keys = keys(broker, prefix, "");
+        return Map.of(
+                "keys",
+                (long) keys.size(),
+                "tens of bytes",
+                keys.stream()
+                                .mapToLong(key -> broker.store.objects.get(key).length)
+                                .sum()
+                        / 10,
+                "requests",
+                broker.store.calls.stream()
+                        .filter(call -> call.contains(prefix))
+                        .count());
     }
 
     static RestoreBucketLister bucket(TieredBroker broker) {
