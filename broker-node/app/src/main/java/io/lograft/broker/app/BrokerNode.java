@@ -28,6 +28,7 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
@@ -47,6 +48,7 @@ import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LogDirectoryAdminHandler;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
@@ -148,6 +150,10 @@ public final class BrokerNode implements AutoCloseable {
                     node.console::addTo);
             node.security.start(node.metrics);
             node.schemas.start(node.metadataLoop, node.metrics);
+            node.metrics.register(
+                    Metric.MEMORY_USED, MemoryBudgetCategory.QUEUES.label(), node.coordinators.queues()::usedBytes);
+            node.metrics.register(
+                    Metric.MEMORY_USED, MemoryBudgetCategory.MIRRORS.label(), node.mirrors.runtime()::usedBytes);
             node.rest.open(node.endpoints.localCalls());
             BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);

@@ -6,6 +6,8 @@ import io.lograft.broker.app.listeners.PortTakenException;
 import io.lograft.broker.app.listeners.SchemaRegistryEndpoint;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
@@ -62,6 +64,11 @@ final class SchemaRegistryWiring implements AutoCloseable {
     private final SchemaRegistryWriteService changes;
     private final SchemaInUseGuard guards;
     private final ProduceSchemaValidator validation;
+
+    /** The registry and the validation of records share it, so that it stays within its part of the heap. */
+    private final CachingSchemaParser parsed =
+            new CachingSchemaParser(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.PARSED_SCHEMAS));
+
     private final SchemaLogLeaderServiceApi ledLog;
     private final SchemaRegistryEndpoint endpoint;
 
@@ -98,10 +105,10 @@ final class SchemaRegistryWiring implements AutoCloseable {
                 Clock.SYSTEM);
         ledLog = new SchemaLogLeaderServiceApi(
                 session::image, parts.registry(), offsets, Clock.SYSTEM, new SchemaRegistryGrpcCallRunner(brokerCalls));
-        SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), checks);
+        SchemaTaskExecutor work = new SchemaTaskExecutor(parsed, checks);
         reads = new SchemaRegistryReadService(store, work);
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, Clock.SYSTEM));
-        validation = new ProduceSchemaValidator(store, clientCalls);
+        validation = new ProduceSchemaValidator(store, parsed, clientCalls);
         changes = new SchemaRegistryWriteService(
                 store, work, guards, () -> MirrorSchemaCopiers.newIdBlockedReason(session.image()));
     }
@@ -145,6 +152,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
         metrics.register(Metric.SCHEMA_BYTES, () -> store.image().sizeBytes());
         metrics.register(Metric.SCHEMA_CHANGES, changes::changeCount);
         metrics.register(Metric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.PARSED_SCHEMAS.label(), parsed::usedBytes);
         timers.scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
         endpoint.open(new SchemaRegistryRestHandler(
                 reads, changes, security.httpAuthenticator()::caller, security.unreadResponses()));

@@ -1,5 +1,7 @@
 package io.lograft.broker.budget;
 
+import java.util.Locale;
+
 /** The uses of a broker's memory that have a limit. {@link MemoryPlan} has their sizes. */
 public enum MemoryBudgetCategory {
     COMPACTION(Kind.FEATURE),
@@ -63,5 +65,10 @@ public enum MemoryBudgetCategory {
 
     public Kind kind() {
         return kind;
+    }
+
+    /** Returns the name in metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -31,6 +31,10 @@ public final class UnverifiedBrokerMemoryLimiter<C> {
         this.size = size;
     }
 
+    public synchronized long heldBytes() {
+        return held;
+    }
+
     public synchronized void open(C connection, String address) {
         accounts.putIfAbsent(connection, new Account(address));
     }

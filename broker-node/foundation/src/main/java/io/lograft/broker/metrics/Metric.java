@@ -671,6 +671,18 @@ public enum Metric {
             Type.GAUGE,
             "lograft_heap_budget_limit_bytes",
             "The heap that state and requests may take together."),
+    MEMORY_USED(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_memory_used_bytes",
+            "The estimated size of each part of the memory plan, in the heap or outside it.",
+            "use"),
+    MEMORY_LIMIT(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_memory_limit_bytes",
+            "The limit of each part of the memory plan.",
+            "use"),
     LIMIT_REFUSALS(
             Section.LIMITS,
             Type.COUNTER,

@@ -10,6 +10,7 @@ import io.lograft.broker.budget.ConnectionRateLimiter;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter;
 import io.lograft.client.transport.Http2Tuning;
 import io.lograft.model.Failure;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Enforces the connection limits on a broker's ports. Gives each accepted connection a {@link ConnectionPermit}, and
@@ -46,6 +48,9 @@ public final class ConnectionAdmission {
 
     private static final long ACCEPT_BACKOFF_MS = 2;
 
+    private static final int LARGE_FRAMES_MAX =
+            (int) (MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.LARGE_FRAMES) / Http2Tuning.FRAME_BYTES_MAX);
+
     /** Connections that wait for their loop, to be admitted or to be closed. With many loops, a port can outrun them. */
     private final AtomicInteger inTransit = new AtomicInteger();
 
@@ -56,8 +61,9 @@ public final class ConnectionAdmission {
     private final ConnectionRateLimiter rateLimiter;
     private final Http2WindowMemoryBudget windows = new Http2WindowMemoryBudget();
     /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
-    private final Semaphore largeFrames = new Semaphore(
-            (int) (MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.LARGE_FRAMES) / Http2Tuning.FRAME_BYTES_MAX));
+    private final Semaphore largeFrames = new Semaphore(LARGE_FRAMES_MAX);
+
+    private final TenantFairSharePool fetchesOfBrokers;
 
     private final UnverifiedBrokerMemoryLimiter<ConnectionPermit> unverified;
     private final Map<List<SocketAddress>, ConnectionPermit> grpcPermits = new ConcurrentHashMap<>();
@@ -80,6 +86,8 @@ public final class ConnectionAdmission {
         this.budgets = budgets;
         this.authenticationTimeout = authenticationTimeout;
         this.rateLimiter = new ConnectionRateLimiter(config.perSecondMax());
+        this.fetchesOfBrokers =
+                new TenantFairSharePool(budgets.heap().plan().bytes(MemoryBudgetCategory.FETCHES_OF_BROKERS));
         this.unverified = new UnverifiedBrokerMemoryLimiter<>(budgets.unverifiedBytesMax());
         this.table =
                 new ConnectionLimitTracker<>(config, limits, budgets.heap().account(MemoryBudgetCategory.CONNECTIONS));
@@ -113,6 +121,27 @@ public final class ConnectionAdmission {
 
     Semaphore largeFrames() {
         return largeFrames;
+    }
+
+    TenantFairSharePool fetchesOfBrokers() {
+        return fetchesOfBrokers;
+    }
+
+    /** Returns the bytes that gRPC connections hold of each kind of network buffer. */
+    public Map<MemoryBudgetCategory, LongSupplier> bufferUsage() {
+        return Map.of(
+                MemoryBudgetCategory.RESPONSES, budgets.responses()::held,
+                MemoryBudgetCategory.ORDINARY_REQUESTS, budgets.ordinaryRequests()::held,
+                MemoryBudgetCategory.LARGE_REQUESTS, budgets.largeRequests()::held,
+                MemoryBudgetCategory.RELAYED_RESPONSES, budgets.relayedResponses()::held,
+                MemoryBudgetCategory.FETCHES_OF_BROKERS, fetchesOfBrokers::held,
+                MemoryBudgetCategory.GROWN_WINDOWS, windows::heldBytes,
+                MemoryBudgetCategory.UNVERIFIED_BROKERS, unverified::heldBytes,
+                MemoryBudgetCategory.LARGE_FRAMES, this::largeFrameBytes);
+    }
+
+    private long largeFrameBytes() {
+        return (long) (LARGE_FRAMES_MAX - largeFrames.availablePermits()) * Http2Tuning.FRAME_BYTES_MAX;
     }
 
     public ConnectionLimitTracker.Counts counts() {

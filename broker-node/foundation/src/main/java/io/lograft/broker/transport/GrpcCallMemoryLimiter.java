@@ -15,7 +15,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -69,8 +68,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
     public GrpcCallMemoryLimiter(ConnectionAdmission admission) {
         this.admission = admission;
         this.budgets = admission.budgets();
-        this.fetchesOfBrokers =
-                new TenantFairSharePool(budgets.heap().plan().bytes(MemoryBudgetCategory.FETCHES_OF_BROKERS));
+        this.fetchesOfBrokers = admission.fetchesOfBrokers();
     }
 
     /** The permit of a call's connection; empty if the server has no budgets. */

@@ -19,6 +19,10 @@ final class Http2WindowMemoryBudget {
     private final TenantFairSharePool pool =
             new TenantFairSharePool(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.GROWN_WINDOWS));
 
+    long heldBytes() {
+        return pool.held();
+    }
+
     /** Returns the account for one connection's requests. Its tenant is looked up when a window first grows. */
     Http2WindowTuner.Memory ofConnection(Supplier<Tenant> tenant) {
         return new Leased(tenant);

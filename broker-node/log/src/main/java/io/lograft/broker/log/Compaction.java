@@ -198,6 +198,12 @@ public final class Compaction {
         return placed;
     }
 
+    /** Returns the size of the map of keys, which exists while the compaction runs. */
+    public long mapBytes() {
+        long dirtyOffsets = input.plan().end() - input.plan().dirtyFrom();
+        return Math.min(context.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets));
+    }
+
     /** Makes this compaction remove no tombstone and no marker for its age. For a clock that cannot be trusted. */
     public void keepTombstones() {
         keepsTombstones = true;
@@ -211,8 +217,7 @@ public final class Compaction {
      * @throws CorruptLogException if a segment is damaged
      */
     public Result run() throws IOException {
-        long dirtyOffsets = input.plan().end() - input.plan().dirtyFrom();
-        OffsetMap newest = new OffsetMap(Math.min(context.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
+        OffsetMap newest = new OffsetMap(mapBytes());
         long end = mapKeys(newest);
         BatchCleaner cleaner = new BatchCleaner(new BatchCleaner.Inputs(
                 newest,

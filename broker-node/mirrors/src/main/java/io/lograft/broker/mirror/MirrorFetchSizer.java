@@ -74,14 +74,18 @@ public final class MirrorFetchSizer {
             wanted = Math.min(wanted, bounds.throttleBytesPerSecond() / THROTTLED_FETCHES_PER_SECOND);
         }
         int bytes = Math.clamp(wanted, BYTES_MIN, BYTES_MAX);
-        long held = bounds.appendingBytes()
-                + links.values().stream().mapToLong(Link::reservedBytes).sum();
+        long held = bounds.appendingBytes() + reservedBytes();
         if (held > 0 && held + Math.max(bytes, link.oversizeBytes) > bounds.memoryBytes()) {
             return OptionalInt.empty();
         }
         link.requestedBytes = bytes;
         link.sentAtMs = nowMs;
         return OptionalInt.of(bytes);
+    }
+
+    /** Returns the memory that is reserved for the open fetches. */
+    public long reservedBytes() {
+        return links.values().stream().mapToLong(Link::reservedBytes).sum();
     }
 
     /** Ends a fetch, and adjusts the window. Pass 0 bytes for a failed one. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.kafka.admin.AlterConfigsHandlers;
@@ -43,6 +44,7 @@ import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
 import io.lograft.broker.kafka.transaction.TransactionalProducerHandlers;
 import io.lograft.broker.kafka.transaction.TxnOffsetCommitHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.service.DynamicConfigService;
@@ -98,6 +100,7 @@ public final class KafkaHandlerTable {
         this.limits = limits;
         this.fetchMemory = new FetchMemoryLimiter(fetchBytes);
         this.metrics = metrics;
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.KAFKA_FETCHES.label(), fetchMemory::heldBytes);
     }
 
     public KafkaHandlerTable addWrites(

@@ -10,7 +10,6 @@ import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.ConnectionAdmission;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
@@ -39,7 +38,14 @@ public final class ResourceLimitMetrics {
         metrics.register(Metric.GROUP_STATE_LIMIT, groups::bytesMax);
         HeapBudget heap = admission.budgets().heap();
         for (MemoryBudgetCategory use : heap.categories()) {
-            metrics.register(Metric.HEAP_BUDGET_BYTES, use.name().toLowerCase(Locale.ROOT), () -> heap.usedBytes(use));
+            metrics.register(Metric.HEAP_BUDGET_BYTES, use.label(), () -> heap.usedBytes(use));
+            metrics.register(Metric.MEMORY_USED, use.label(), () -> heap.usedBytes(use));
+        }
+        admission
+                .bufferUsage()
+                .forEach((use, bytes) -> metrics.register(Metric.MEMORY_USED, use.label(), bytes::getAsLong));
+        for (MemoryBudgetCategory use : MemoryBudgetCategory.values()) {
+            metrics.register(Metric.MEMORY_LIMIT, use.label(), () -> heap.plan().bytes(use));
         }
         metrics.register(Metric.HEAP_BUDGET_LIMIT, heap::sharedBytes);
         for (BrokerOverloadLimit limit : BrokerOverloadLimit.values()) {

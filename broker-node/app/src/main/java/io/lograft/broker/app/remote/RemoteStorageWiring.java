@@ -29,6 +29,7 @@ import io.lograft.metadata.image.ClusterImage;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -101,6 +102,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 logs::reportLostPage);
         member.repairs().readBucketBy(reads.repairs()::read);
         register(metrics);
+        registerMemory(metrics, memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES));
         metrics.register(
                 Metric.REMOTE_DELETED_TOPICS_WAITING, () -> session.image().sealedTopicCount());
         logs.start(tasks);
@@ -131,6 +133,17 @@ public final class RemoteStorageWiring implements AutoCloseable {
             metrics.register(Metric.REMOTE_FAILURES, label, () -> counts.failures(operation));
             metrics.register(Metric.REMOTE_REQUEST_TIME, label, counts.times(operation));
         }
+    }
+
+    /** Indexes fill their own part first, and then count as a part of the cache. */
+    private void registerMemory(BrokerMetrics metrics, long indexBytesMax) {
+        LongSupplier indexBytes = () -> Math.min(reads.cachedIndexBytes(), indexBytesMax);
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.REMOTE_UPLOADS.label(), logs::uploadingBytes);
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.REMOTE_INDEXES.label(), indexBytes::getAsLong);
+        metrics.register(
+                Metric.MEMORY_USED,
+                MemoryBudgetCategory.REMOTE_CACHE.label(),
+                () -> reads.cachedBytes() - indexBytes.getAsLong());
     }
 
     public FailureTrackingObjectStore store() {

@@ -250,4 +250,9 @@ public final class BrokerQueueService implements QueueOperations {
                 .thenApply(done ->
                         parts.stream().flatMap(part -> part.join().stream()).toList());
     }
+
+    /** Returns the estimated heap of the open records and cached batches of all queues. */
+    public long usedBytes() {
+        return context.memory().usedBytes();
+    }
 }

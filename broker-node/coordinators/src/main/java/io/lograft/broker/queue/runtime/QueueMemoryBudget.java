@@ -29,6 +29,10 @@ final class QueueMemoryBudget {
         cachedBytes.addAndGet(changeBytes);
     }
 
+    long usedBytes() {
+        return recordCount.get() * RECORD_BYTES + cachedBytes.get();
+    }
+
     boolean isCacheFull() {
         return cachedBytes.get() > cachedBytesMax;
     }

@@ -94,6 +94,10 @@ public final class SegmentReadCache {
         return missCount;
     }
 
+    public synchronized long allocatedBytes() {
+        return (long) blockCount * BLOCK_BYTES;
+    }
+
     /** The size of the blocks that loans hold. */
     public synchronized long lentBytes() {
         return (long) (blockCount - idle.size()) * BLOCK_BYTES;

@@ -78,6 +78,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private long reportAtMs;
     private long storeTimesAtMs;
     private String lastError = "";
+    private volatile long usedBytes;
     private volatile ReportCopiesResponse report = ReportCopiesResponse.getDefaultInstance();
 
     MirrorFetcher(MirrorContext context, Mirror mirror) {
@@ -93,6 +94,11 @@ final class MirrorFetcher implements MirrorLoop.Work {
     /** Returns a recent status report. Callable from any thread. */
     ReportCopiesResponse report() {
         return report;
+    }
+
+    /** Returns the memory of the open fetches and uncommitted records, as of the last report. */
+    long usedBytes() {
+        return usedBytes;
     }
 
     MirrorLoop loop() {
@@ -260,12 +266,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 .filter(each -> each.state() == Mirror.State.RUNNING)
                 .count();
         MirrorFetchSizer.Bounds bounds = new MirrorFetchSizer.Bounds(
-                context.settings().fetchBytesMax() / mirrorCount,
-                copies.values().stream()
-                        .mapToLong(MirrorPartitionRuntime::appendingBytes)
-                        .sum(),
-                byBroker.size(),
-                rate);
+                context.settings().fetchBytesMax() / mirrorCount, appendingBytes(), byBroker.size(), rate);
         for (int broker : windows.idle(byBroker.keySet())) {
             List<MirrorPartitionRuntime> led = byBroker.get(broker);
             // A source fills its answer in the order of the request.
@@ -361,6 +362,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private void publish() {
         if (nowMs() >= reportAtMs || report.getMetadataIndex() != image.index()) {
             reportAtMs = nowMs() + 2 * TURN_MS;
+            usedBytes = appendingBytes() + windows.reservedBytes();
             report = ReportCopiesResponse.newBuilder()
                     .setMetadataIndex(image.index())
                     .addAllPartitions(copies.values().stream()
@@ -368,6 +370,12 @@ final class MirrorFetcher implements MirrorLoop.Work {
                             .toList())
                     .build();
         }
+    }
+
+    private long appendingBytes() {
+        return copies.values().stream()
+                .mapToLong(MirrorPartitionRuntime::appendingBytes)
+                .sum();
     }
 
     private void disconnect() {

@@ -265,6 +265,11 @@ public final class MirrorRuntime implements AutoCloseable {
         return seconds.text() + records.text() + failures.text() + ages.text();
     }
 
+    /** Returns the memory that all mirrors hold for fetched records. */
+    public long usedBytes() {
+        return fetchers.values().stream().mapToLong(MirrorFetcher::usedBytes).sum();
+    }
+
     private static boolean hasFailed(ClusterImage image, CopyStatus copy) {
         return image.topic(copy.getTopic())
                 .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))

@@ -24,6 +24,10 @@ public final class FetchMemoryLimiter {
         pool = new TenantFairSharePool(bytesMax);
     }
 
+    public long heldBytes() {
+        return pool.held();
+    }
+
     /** Opens a lease for the records of one response. The caller closes it. */
     public TenantFairSharePool.Lease lease(Tenant user) {
         return pool.lease(user);

@@ -142,6 +142,11 @@ public final class RemoteLogReader implements FetchBatchSource {
                 + pieces.usedBytes();
     }
 
+    /** Returns the part of {@link #cachedBytes} that manifests, pages and indexes take. */
+    public long cachedIndexBytes() {
+        return catalog.usedBytes();
+    }
+
     @Override
     public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
         if (offset >= partition.log().logStartOffset()) {

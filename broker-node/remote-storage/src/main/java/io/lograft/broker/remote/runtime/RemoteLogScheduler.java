@@ -80,6 +80,11 @@ public final class RemoteLogScheduler {
         return manifestEntryCount;
     }
 
+    /** Returns the size of the objects that wait in memory for the end of their upload. */
+    public long uploadingBytes() {
+        return uploads.heldBytes();
+    }
+
     /** Returns the upload state of each partition that this broker leads. */
     public CompletableFuture<Map<PartitionId, RemoteUploadStatus>> states() {
         return CompletableFuture.supplyAsync(

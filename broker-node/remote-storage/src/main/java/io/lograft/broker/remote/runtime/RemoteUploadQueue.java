@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ public final class RemoteUploadQueue {
     /** Each partition has at most one request. */
     private final Queue<Request> waiting = new ArrayDeque<>();
 
+    private final AtomicLong heldBytes = new AtomicLong();
     private int runningCount;
 
     RemoteUploadQueue(RemoteStorageContext context, RemoteLogScheduler.Settings settings) {
@@ -49,9 +51,8 @@ public final class RemoteUploadQueue {
     CompletableFuture<RemoteLogEvent> add(TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
         return enqueue(() -> producersBefore(partition, upload)
                 .thenComposeAsync(producers -> read(partition, upload, producers), context.logReaders())
-                .thenComposeAsync(this::throttled, context.loop())
-                .thenCompose(
-                        finished -> put(finished, new RemoteLogEvent.Uploaded(finished.object(), finished.epochs()))));
+                .thenCompose(finished ->
+                        store(finished, new RemoteLogEvent.Uploaded(finished.object(), finished.epochs()))));
     }
 
     CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.FindOverdue find) {
@@ -63,8 +64,7 @@ public final class RemoteUploadQueue {
     CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.Trim trim) {
         return enqueue(() -> new RemoteObjectTrimmer(context.downloads(), trim.object())
                 .copyFrom(trim.fromOffset(), trim.key())
-                .thenComposeAsync(this::throttled, context.loop())
-                .thenCompose(finished -> put(finished, new RemoteLogEvent.Trimmed(finished.object()))));
+                .thenCompose(finished -> store(finished, new RemoteLogEvent.Trimmed(finished.object()))));
     }
 
     private CompletableFuture<RemoteLogEvent> enqueue(Supplier<CompletableFuture<RemoteLogEvent>> transfer) {
@@ -136,15 +136,23 @@ public final class RemoteUploadQueue {
         return CompletableFuture.completedFuture(draft.build(upload.key(), settings.producerExpiryMs()));
     }
 
-    private CompletableFuture<RemoteObjectBuilder.Finished> throttled(RemoteObjectBuilder.Finished finished) {
-        long delayMs = rateLimiter.reserve(
-                finished.object().storedBytes(), context.loop().clock().nowMs());
-        CompletableFuture<RemoteObjectBuilder.Finished> turn = new CompletableFuture<>();
-        context.loop().schedule(delayMs, () -> turn.complete(finished));
-        return turn;
+    private CompletableFuture<RemoteLogEvent> store(RemoteObjectBuilder.Finished finished, RemoteLogEvent result) {
+        long bytes = finished.object().storedBytes();
+        heldBytes.addAndGet(bytes);
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        context.loop()
+                .execute(() -> context.loop()
+                        .schedule(
+                                rateLimiter.reserve(
+                                        bytes, context.loop().clock().nowMs()),
+                                () -> turn.complete(null)));
+        return turn.thenCompose(due -> context.store().put(finished.object().key(), finished.parts()))
+                .whenComplete((done, failure) -> heldBytes.addAndGet(-bytes))
+                .thenApply(done -> result);
     }
 
-    private CompletableFuture<RemoteLogEvent> put(RemoteObjectBuilder.Finished finished, RemoteLogEvent result) {
-        return context.store().put(finished.object().key(), finished.parts()).thenApply(done -> result);
+    /** Returns the size of the objects that are built and not stored yet. Any thread may call it. */
+    long heldBytes() {
+        return heldBytes.get();
     }
 }

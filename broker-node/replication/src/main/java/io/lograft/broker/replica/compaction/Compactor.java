@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.compaction;
 
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
@@ -299,7 +300,7 @@ public final class Compactor implements AutoCloseable {
         if (!isSound) {
             begun.get().keepTombstones();
         }
-        Compaction.Result result = begun.get().run();
+        Compaction.Result result = runCounted(begun.get());
         if (!result.isDone()) {
             return retryLater(partition);
         }
@@ -333,6 +334,15 @@ public final class Compactor implements AutoCloseable {
         }
         setAside.remove(partition.id());
         return result.cleanedTo();
+    }
+
+    private Compaction.Result runCounted(Compaction compaction) throws IOException {
+        stats.mapBytes.addAndGet(compaction.mapBytes());
+        try {
+            return compaction.run();
+        } finally {
+            stats.mapBytes.addAndGet(-compaction.mapBytes());
+        }
     }
 
     private Compaction.Host host(ReplicaRuntime partition) {
@@ -417,6 +427,7 @@ public final class Compactor implements AutoCloseable {
         private final AtomicLong bytesWritten = new AtomicLong();
         private final AtomicLong recordsRead = new AtomicLong();
         private final AtomicLong recordsKept = new AtomicLong();
+        private final AtomicLong mapBytes = new AtomicLong();
         private final AtomicLong lastRunMs = new AtomicLong();
         private final Map<Compactor, DirectoryStats> byCompactor = new ConcurrentHashMap<>();
 
@@ -453,6 +464,7 @@ public final class Compactor implements AutoCloseable {
             metrics.register(Metric.COMPACTION_BYTES_WRITTEN, bytesWritten::get);
             metrics.register(Metric.COMPACTION_RECORDS_READ, recordsRead::get);
             metrics.register(Metric.COMPACTION_RECORDS_KEPT, recordsKept::get);
+            metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.COMPACTION.label(), mapBytes::get);
         }
 
         private DoubleStream each(ToDoubleFunction<DirectoryStats> figure) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
@@ -37,6 +38,7 @@ public final class FetchBufferPool {
         metrics.register(Metric.READ_CACHE_HITS, cache::hitCount);
         metrics.register(Metric.READ_CACHE_MISSES, cache::missCount);
         metrics.register(Metric.READ_CACHE_LENT, this::lentBytes);
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.READ_CACHE.label(), cache::allocatedBytes);
     }
 
     /** The memory of one fetch response. Used by one thread at a time. */

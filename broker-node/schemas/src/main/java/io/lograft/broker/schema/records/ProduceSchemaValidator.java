@@ -1,8 +1,6 @@
 package io.lograft.broker.schema.records;
 
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.budget.MemoryBudgetCategory;
-import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
@@ -26,13 +24,14 @@ public final class ProduceSchemaValidator implements ProduceSchemaValidation {
     private final BoundedVirtualThreadExecutor reads;
 
     /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
-    private final CachingSchemaParser parsed =
-            new CachingSchemaParser(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.PARSED_SCHEMAS));
+    private final CachingSchemaParser parsed;
 
     private final SchemaViolationCounter violations = new SchemaViolationCounter();
 
     /** {@code reads} has the threads that wait for the registry's log. */
-    public ProduceSchemaValidator(SchemaRegistryStore store, BoundedVirtualThreadExecutor reads) {
+    public ProduceSchemaValidator(
+            SchemaRegistryStore store, CachingSchemaParser parsed, BoundedVirtualThreadExecutor reads) {
+        this.parsed = parsed;
         this.store = store;
         this.reads = reads;
     }

@@ -45,6 +45,11 @@ public final class CachingSchemaParser {
         this.cache = new ParsedSchemaCache(bytesMax / ParsedSchemaCache.BYTES_PER_CHAR);
     }
 
+    /** Returns the estimated heap of the cached schemas. */
+    public long usedBytes() {
+        return cache.usedBytes();
+    }
+
     /** Throws {@link SchemaRegistryException} for an imported schema that cannot be parsed. */
     public ParsedSchema of(SchemaRegistryImage image, SchemaRegistryRecord.Schema schema) {
         try {

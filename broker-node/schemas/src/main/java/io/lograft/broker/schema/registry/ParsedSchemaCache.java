@@ -67,6 +67,10 @@ final class ParsedSchemaCache {
         return found.schema;
     }
 
+    synchronized long usedBytes() {
+        return keptChars * BYTES_PER_CHAR;
+    }
+
     private CachedSchema parse(Input input) {
         List<Shared> used = new ArrayList<>();
         ParsedSchemaReferenceCache sharing = new ParsedSchemaReferenceCache() {
