@@ -1,5 +1,11 @@
 package io.lograft.it.security;
 
+import static io.lograft.it.security.KafkaStateLoads.PARTITIONS;
+import static io.lograft.it.security.KafkaStateLoads.ROUND;
+import static io.lograft.it.security.KafkaStateLoads.commit;
+import static io.lograft.it.security.KafkaStateLoads.fill;
+import static io.lograft.it.security.KafkaStateLoads.initTransactions;
+import static io.lograft.it.security.KafkaStateLoads.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
@@ -8,29 +14,14 @@ import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Prometheus;
-import io.lograft.record.BatchBuilder;
-import io.lograft.record.BatchOptions;
-import io.lograft.record.Compression;
-import io.lograft.record.NamedProducerId;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.stream.IntStream;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,15 +30,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One broker with 256 MiB of heap and the default limits. Clients add groups, producers, transactional ids and
- * unfinished requests until it takes no more of each. The single limits for these add up to more than the heap.
+ * One broker with 256 MiB of heap and the default limits, whose sum is more than the heap. Clients take all that they can get.
+ * {@link FullMemoryPlanTest} does that for all parts of the plan. Here compaction is the only feature, so the state is as
+ * large as it can be.
  */
 @Tag("operations")
 @Timeout(300)
 final class FullHeapTest {
-    private static final int PARTITIONS = 32;
     private static final int GROUPS = 600;
-    private static final int ROUND = 50;
 
     @RegisterExtension
     final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
@@ -68,13 +58,7 @@ final class FullHeapTest {
             cluster.admin().createTopic(NewTopic.of("t").withPartitions(PARTITIONS));
         }
         try (KafkaPipeline client = new KafkaPipeline(kafkaPort())) {
-            Eventually.holds(Operator.WAIT, "the coordinators serve", () -> {
-                for (byte type = 0; type < 2; type++) {
-                    var find = new FindCoordinatorRequestData().setKeyType(type).setKey("any");
-                    client.ask(List.of(find), 1, ApiMessage.class);
-                }
-                return commit(client, 0, "") == ROUND * PARTITIONS && initTransactions(client, 0) == ROUND;
-            });
+            KafkaStateLoads.awaitCoordinators(client);
             for (int first = 0; first < GROUPS; first += ROUND) {
                 assertThat(commit(client, first, "")).isEqualTo(ROUND * PARTITIONS);
             }
@@ -101,79 +85,6 @@ final class FullHeapTest {
         }
         assertThat(metric("lograft_limit_refusals_total{limit=\"heap\"}")).isPositive();
         assertThat(broker.areReady()).isTrue();
-    }
-
-    /** Sends one round of requests, and returns how many items the broker accepted. */
-    private interface Round {
-        long send(int first) throws IOException;
-    }
-
-    /** Sends rounds until the broker refuses a whole one, and returns how many items it accepted. */
-    private static long fill(Round round) throws IOException {
-        long total = 0;
-        for (int first = 0; ; first += ROUND) {
-            long accepted = round.send(first);
-            if (accepted == 0) {
-                return total;
-            }
-            total += accepted;
-        }
-    }
-
-    private static long commit(KafkaPipeline client, int first, String metadata) throws IOException {
-        var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName("t");
-        for (int partition = 0; partition < PARTITIONS; partition++) {
-            topic.partitions()
-                    .add(new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                            .setPartitionIndex(partition)
-                            .setCommittedMetadata(metadata));
-        }
-        var requests = IntStream.range(first, first + ROUND)
-                .mapToObj(number -> new OffsetCommitRequestData()
-                        .setGroupId("group-" + number)
-                        .setTopics(List.of(topic)))
-                .toList();
-        return client.ask(requests, 7, OffsetCommitResponseData.class).stream()
-                .flatMap(response -> response.topics().getFirst().partitions().stream())
-                .filter(partition -> partition.errorCode() == 0)
-                .count();
-    }
-
-    private static long produce(KafkaPipeline client, int first, int sequence) throws IOException {
-        var requests = IntStream.range(first, first + ROUND)
-                .mapToObj(number -> toEachPartition(NamedProducerId.of("name-" + number), sequence))
-                .toList();
-        return client.ask(requests, 8, ProduceResponseData.class).stream()
-                .flatMap(response -> response.responses().iterator().next().partitionResponses().stream())
-                .filter(partition -> partition.errorCode() == 0)
-                .count();
-    }
-
-    private static ProduceRequestData toEachPartition(long producerId, int sequence) {
-        BatchBuilder batch = new BatchBuilder(100);
-        batch.append(System.currentTimeMillis(), null, new byte[1]);
-        byte[] bytes = batch.build(BatchOptions.idempotent(Compression.NONE, producerId, (short) 0, sequence));
-        var topic = new ProduceRequestData.TopicProduceData().setName("t");
-        for (int partition = 0; partition < PARTITIONS; partition++) {
-            topic.partitionData()
-                    .add(new ProduceRequestData.PartitionProduceData()
-                            .setIndex(partition)
-                            .setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(bytes))));
-        }
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(30_000);
-        request.topicData().add(topic);
-        return request;
-    }
-
-    private static long initTransactions(KafkaPipeline client, int first) throws IOException {
-        var requests = IntStream.range(first, first + ROUND)
-                .mapToObj(number -> new InitProducerIdRequestData()
-                        .setTransactionTimeoutMs(60_000)
-                        .setTransactionalId(number + "x".repeat(30_000)))
-                .toList();
-        return client.ask(requests, 1, InitProducerIdResponseData.class).stream()
-                .filter(response -> response.errorCode() == 0)
-                .count();
     }
 
     /** Sends all but the last byte of more large requests than the broker has memory for. */

@@ -40,8 +40,12 @@ final class KafkaWire implements AutoCloseable {
 
     /** Plaintext for a holder of null. */
     KafkaWire(int port, Path holder) throws IOException, GeneralSecurityException {
-        socket = (holder == null ? SocketFactory.getDefault() : tls(holder).getSocketFactory())
-                .createSocket(InetAddress.getLoopbackAddress(), port);
+        this((holder == null ? SocketFactory.getDefault() : tls(holder).getSocketFactory())
+                .createSocket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    KafkaWire(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
     }

@@ -1,6 +1,6 @@
 package io.lograft.it.security;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
@@ -15,33 +15,47 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/** A PublishOne of 15 MiB over a network that carries only the first 14 MiB to the broker. */
+/** A large PublishOne over a network that carries only the first 14 of its 15 parts to the broker. */
 final class StalledRequest implements AutoCloseable {
-    private static final int CARRIED_BYTES = 14 << 20;
-    private static final PublishOneRequest REQUEST = PublishOneRequest.newBuilder()
-            .setTopic("greedy")
-            .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[15 << 20])))
-            .build();
+    private static final byte[] ZEROS = new byte[15 << 20];
+
+    /** Opens the client's channel. */
+    interface Connector {
+        ManagedChannel connect(String address) throws IOException;
+    }
 
     private final ManagedChannel channel;
     private final Socket client;
     private final Socket broker;
     private final Future<?> call;
 
-    /** Returns once the request has stalled, or was refused. */
+    /** Sends 15 MiB as this user. */
     StalledRequest(int brokerPort, Path user) throws IOException {
+        this(
+                new Socket(InetAddress.getLoopbackAddress(), brokerPort),
+                address -> SecureCluster.channel(address, user),
+                ZEROS.length);
+    }
+
+    /** Returns once the request has stalled, or was refused. */
+    StalledRequest(Socket broker, Connector connector, int valueBytes) throws IOException {
+        this.broker = broker;
+        PublishOneRequest request = PublishOneRequest.newBuilder()
+                .setTopic("greedy")
+                .setRecord(NewRecord.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(ZEROS, 0, valueBytes)))
+                .build();
         InetAddress loopback = InetAddress.getLoopbackAddress();
         CompletableFuture<Void> settled = new CompletableFuture<>();
         try (ServerSocket network = new ServerSocket(0, 1, loopback)) {
-            channel = SecureCluster.channel("127.0.0.1:" + network.getLocalPort(), user);
-            var answer = LogServiceGrpc.newFutureStub(channel).publishOne(REQUEST);
+            channel = connector.connect("127.0.0.1:" + network.getLocalPort());
+            var answer = LogServiceGrpc.newFutureStub(channel).publishOne(request);
             answer.addListener(() -> settled.complete(null), Runnable::run);
             call = answer;
             client = network.accept();
+            client.setTcpNoDelay(true);
         }
-        broker = new Socket(loopback, brokerPort);
         Thread.ofVirtual().start(() -> carry(broker, client, Long.MAX_VALUE, settled));
-        Thread.ofVirtual().start(() -> carry(client, broker, CARRIED_BYTES, settled));
+        Thread.ofVirtual().start(() -> carry(client, broker, valueBytes / 15 * 14L, settled));
         settled.join();
     }
 
