@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.api.operations.ClusterProbeServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
@@ -48,7 +49,6 @@ import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LogDirectoryAdminHandler;
 import io.lograft.broker.metrics.Metric;

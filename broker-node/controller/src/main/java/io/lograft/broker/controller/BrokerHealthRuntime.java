@@ -1,9 +1,9 @@
 package io.lograft.broker.controller;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.health.BrokerHealthEvaluator;
 import io.lograft.broker.health.BrokerHealthSample;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;

@@ -1,10 +1,10 @@
 package io.lograft.broker.controller;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.grpc.BindableService;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TimeLimitedRunner;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;

@@ -1,5 +1,6 @@
 package io.lograft.broker.health;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;

@@ -1,5 +1,6 @@
 package io.lograft.broker.health;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -7,7 +8,7 @@ import java.util.Deque;
 import java.util.stream.Stream;
 
 /**
- * What the controller has seen of one broker in the rounds of the last {@link BrokerHealthSample#WINDOW_MS}. The traces
+ * What the controller has seen of one broker in the rounds of the last {@link SickBrokerDetectionSettings#WINDOW_MS}. The traces
  * of a stall outlast it, as missed probes and as waits of commits. The history keeps them from counting as new symptoms.
  */
 final class BrokerHealthHistory {
@@ -23,12 +24,12 @@ final class BrokerHealthHistory {
     private long wasFencedUntilMs = Long.MIN_VALUE;
 
     void add(BrokerHealthSample sample, long reportedMs, long nowMs) {
-        rounds.removeIf(round -> nowMs - round.timeMs() > BrokerHealthSample.WINDOW_MS);
+        rounds.removeIf(round -> nowMs - round.timeMs() > SickBrokerDetectionSettings.WINDOW_MS);
         rounds.addLast(new Round(sample, reportedMs, nowMs));
     }
 
     void fenced(long nowMs) {
-        wasFencedUntilMs = nowMs + BrokerHealthSample.WINDOW_MS;
+        wasFencedUntilMs = nowMs + SickBrokerDetectionSettings.WINDOW_MS;
     }
 
     BrokerHealthSample latest() {

@@ -1,14 +1,13 @@
 package io.lograft.broker.health;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
 
-/** A broker's measurements, as sent in its heartbeats. Sums and shares cover the last {@link #WINDOW_MS}. */
+/** A broker's measurements, as sent in its heartbeats. Sums and shares cover the last {@link SickBrokerDetectionSettings#WINDOW_MS}. */
 public record BrokerHealthSample(List<OfDisk> disks, OfThreads threads, OfLinks links, OfCommits commits) {
-    /** The time over which slowness is judged. */
-    public static final long WINDOW_MS = 10_000;
 
     /**
      * One log directory.

@@ -1,5 +1,6 @@
 package io.lograft.broker.health;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
  * broker may be a follower, or that leader. {@link SlownessCauseFinder} then names the cause.
  */
 final class SlowBrokerDetector {
-    /** Commits may wait for one broker for less than this part of {@link BrokerHealthSample#WINDOW_MS}. */
+    /** Commits may wait for one broker for less than this part of {@link SickBrokerDetectionSettings#WINDOW_MS}. */
     static final long WAIT_MS_MAX = 4_000;
 
     private final SortedMap<BrokerId, BrokerHealthHistory> brokers;

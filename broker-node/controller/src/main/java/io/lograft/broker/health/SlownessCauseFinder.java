@@ -1,5 +1,6 @@
 package io.lograft.broker.health;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
 import io.lograft.broker.health.BrokerHealthSample.OfThreads;
 import io.lograft.metadata.command.DirectoryId;
@@ -10,7 +11,6 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -41,7 +41,7 @@ final class SlownessCauseFinder {
 
     private final ClusterImage image;
     private final BrokerId controller;
-    private final SortedMap<BrokerId, BrokerHealthHistory> brokers;
+    private final Map<BrokerId, BrokerHealthHistory> brokers;
     private final SickBrokerDetectionSettings settings;
 
     /** Null until it is needed, because it compares all pairs of brokers. */
@@ -50,7 +50,7 @@ final class SlownessCauseFinder {
     SlownessCauseFinder(
             ClusterImage image,
             BrokerId controller,
-            SortedMap<BrokerId, BrokerHealthHistory> brokers,
+            Map<BrokerId, BrokerHealthHistory> brokers,
             SickBrokerDetectionSettings settings) {
         this.image = image;
         this.controller = controller;

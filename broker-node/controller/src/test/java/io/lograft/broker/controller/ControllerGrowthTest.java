@@ -1,5 +1,6 @@
 package io.lograft.broker.controller;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.AccessEntry;
@@ -11,7 +12,6 @@ import io.lograft.broker.balance.ClusterBalancer;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.health.BrokerHealthEvaluator;
 import io.lograft.broker.health.BrokerHealthSample;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;

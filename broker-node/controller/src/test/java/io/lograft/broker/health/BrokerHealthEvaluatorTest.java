@@ -1,5 +1,6 @@
 package io.lograft.broker.health;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.health.BrokerHealthSample.OfCommits;

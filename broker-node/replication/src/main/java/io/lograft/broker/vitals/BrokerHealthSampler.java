@@ -1,7 +1,7 @@
 package io.lograft.broker.vitals;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.log.io.DiskOperationTimer;

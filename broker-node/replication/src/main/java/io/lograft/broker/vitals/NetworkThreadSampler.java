@@ -1,7 +1,7 @@
 package io.lograft.broker.vitals;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.health.BrokerHealthSample;
 import io.lograft.broker.vitals.NetworkThreadInspector.State;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.ArrayList;
@@ -65,6 +65,6 @@ final class NetworkThreadSampler {
         vitals.setStalledLoopMs(Math.min(awakeMs, blockedMs))
                 .setLoopStandstillMs(Math.min(awakeMs, standstillMs))
                 .setRunnablePercent((int) (100 * busiest / Math.max(1, lookCount.at(nowMs))))
-                .setCpuMsPerSecond(1_000 * cpuMs.at(nowMs) / BrokerHealthSample.WINDOW_MS);
+                .setCpuMsPerSecond(1_000 * cpuMs.at(nowMs) / SickBrokerDetectionSettings.WINDOW_MS);
     }
 }

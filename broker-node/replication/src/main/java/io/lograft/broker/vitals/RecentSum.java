@@ -1,10 +1,10 @@
 package io.lograft.broker.vitals;
 
-import io.lograft.broker.health.BrokerHealthSample;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The sum of the amounts that were added within the last {@link BrokerHealthSample#WINDOW_MS}. For one thread. */
+/** The sum of the amounts that were added within the last {@link SickBrokerDetectionSettings#WINDOW_MS}. For one thread. */
 final class RecentSum {
     private record Entry(long amount, long timeMs) {}
 
@@ -17,7 +17,7 @@ final class RecentSum {
     }
 
     long at(long nowMs) {
-        while (!entries.isEmpty() && nowMs - entries.getFirst().timeMs() >= BrokerHealthSample.WINDOW_MS) {
+        while (!entries.isEmpty() && nowMs - entries.getFirst().timeMs() >= SickBrokerDetectionSettings.WINDOW_MS) {
             sum -= entries.removeFirst().amount();
         }
         return sum;

@@ -1,9 +1,9 @@
 package io.lograft.broker.controller;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.grpc.BindableService;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataCommitListener;

@@ -1,9 +1,9 @@
 package io.lograft.broker.host;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -9,7 +10,6 @@ import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.controller.SimulatedController;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.member;
 
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.IsrProposalSender;
@@ -13,7 +14,6 @@ import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
-import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.DirectoryMoveScheduler;
 import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.host.HostedReplicas;

@@ -1,6 +1,5 @@
-package io.lograft.broker.health;
+package io.lograft.metadata.control;
 
-import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.Setting;
@@ -16,13 +15,16 @@ import java.util.function.ToLongFunction;
  * them.
  */
 public record SickBrokerDetectionSettings(boolean acts, long stallMs, long slowMs, long probationMs) {
+    /** The time over which slowness is judged. */
+    public static final long WINDOW_MS = 10_000;
+
     /** Returns a third of the stall time. Brokers hit and report a shared stall at different moments. */
-    long nearStallMs() {
+    public long nearStallMs() {
         return stallMs / 3;
     }
 
     /** Returns the time after which a thread that finishes no task is sick, although it is not blocked. */
-    long standstillMsMax() {
+    public long standstillMsMax() {
         return 10 * stallMs;
     }
 
