@@ -119,7 +119,8 @@ final class GiveUpRangeCommand extends ConnectedCommand {
         lines.add("offsets " + offsets.first() + " to " + offsets.last() + " of " + topic + "-" + number);
         result.doubtfulSources().forEach(source -> lines.add(source + " may still have these records" + condition));
         result.usedCopies()
-                .forEach(copy -> lines.add(copy + " has these records, but deleted keys or aborted records may return" + condition));
+                .forEach(copy -> lines.add(
+                        copy + " has these records, but deleted keys or aborted records may return" + condition));
         result.abortedTransactionOffsets()
                 .forEach(
                         offset -> lines.add("this aborts the transaction that begins at offset " + offset + condition));

@@ -205,7 +205,9 @@ class UndeleteWithClientsTest {
     private static void write(Process producer, String value) throws IOException {
         producer.outputWriter().write(value + "\n");
         producer.outputWriter().flush();
-        assertThat(producer.inputReader().readLine()).as("the error of " + value).isEqualTo("None");
+        assertThat(producer.inputReader().readLine())
+                .as("the error of " + value)
+                .isEqualTo("None");
     }
 
     private static List<String> write(KafkaProducer<String, String> producer, String topic, String prefix, int count)

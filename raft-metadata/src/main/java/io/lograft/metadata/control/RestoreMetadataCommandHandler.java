@@ -121,7 +121,11 @@ public final class RestoreMetadataCommandHandler {
 
     /** Restores a deleted topic under a name that is free. {@code isRenamed}: it is not the last that had this name. */
     private static MetadataCommandResult bringBack(
-            ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, String wanted, boolean isRenamed) {
+            ClusterImage image,
+            RestoreStep.Undelete step,
+            DeletedTopicRecord deleted,
+            String wanted,
+            boolean isRenamed) {
         Optional<TopicImage> sealed = image.hostedTopic(step.id());
         if (sealed.isPresent()) {
             TopicImage next = sealed.get()

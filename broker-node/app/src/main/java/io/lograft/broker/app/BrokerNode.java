@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.api.operations.ClusterProbeServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
@@ -62,6 +61,7 @@ import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
 import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.AddressText;

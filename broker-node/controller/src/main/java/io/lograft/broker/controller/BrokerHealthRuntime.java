@@ -1,6 +1,5 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.health.BrokerHealthEvaluator;
 import io.lograft.broker.health.BrokerHealthSample;
@@ -9,6 +8,7 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerVitals;

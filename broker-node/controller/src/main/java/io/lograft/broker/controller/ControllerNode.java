@@ -1,6 +1,5 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.grpc.BindableService;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.EventLoop;
@@ -10,6 +9,7 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumConfig;

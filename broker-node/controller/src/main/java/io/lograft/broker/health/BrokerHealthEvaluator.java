@@ -1,21 +1,21 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Stage;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -65,7 +65,7 @@ public final class BrokerHealthEvaluator {
         Set<BrokerRef> registered = brokers.stream().map(BrokerImage::ref).collect(Collectors.toSet());
         trackers.keySet().retainAll(registered);
         histories.keySet().retainAll(registered);
-        SortedMap<BrokerId, BrokerHealthHistory> observed = observe(brokers, nowMs);
+        NavigableMap<BrokerId, BrokerHealthHistory> observed = observe(brokers, nowMs);
         BrokerStallDetector stalls = new BrokerStallDetector(image, self, observed, settings);
         SlowBrokerDetector slowness = new SlowBrokerDetector(image, self, observed, settings);
         stallBrake.update(census(brokers, observed, stalls::isAffected), settings.stallMs(), nowMs);
@@ -94,8 +94,8 @@ public final class BrokerHealthEvaluator {
     }
 
     /** Adds this round to the histories, and returns those of the live brokers that have reported recently. */
-    private SortedMap<BrokerId, BrokerHealthHistory> observe(List<BrokerImage> brokers, long nowMs) {
-        SortedMap<BrokerId, BrokerHealthHistory> observed = new TreeMap<>();
+    private NavigableMap<BrokerId, BrokerHealthHistory> observe(List<BrokerImage> brokers, long nowMs) {
+        NavigableMap<BrokerId, BrokerHealthHistory> observed = new TreeMap<>();
         for (BrokerImage broker : brokers) {
             BrokerHealthHistory history = histories.computeIfAbsent(broker.ref(), first -> new BrokerHealthHistory());
             Report report = reports.get(broker.ref());

@@ -1,7 +1,7 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

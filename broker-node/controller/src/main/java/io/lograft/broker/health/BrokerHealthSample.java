@@ -1,7 +1,7 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict.Kind;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * transactions and partitions with one replica, so they count even if no commit waits.
  */
 final class BrokerStallDetector {
-    private final SortedMap<BrokerId, BrokerHealthHistory> brokers;
+    private final NavigableMap<BrokerId, BrokerHealthHistory> brokers;
     private final SickBrokerDetectionSettings settings;
     private final Map<BrokerId, Set<BrokerId>> blamedForLinks;
 
@@ -26,7 +26,7 @@ final class BrokerStallDetector {
     BrokerStallDetector(
             ClusterImage image,
             BrokerId controller,
-            SortedMap<BrokerId, BrokerHealthHistory> brokers,
+            NavigableMap<BrokerId, BrokerHealthHistory> brokers,
             SickBrokerDetectionSettings settings) {
         this.brokers = brokers;
         this.settings = settings;

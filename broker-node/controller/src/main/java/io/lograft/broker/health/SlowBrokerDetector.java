@@ -1,15 +1,15 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -20,7 +20,7 @@ final class SlowBrokerDetector {
     /** Commits may wait for one broker for less than this part of {@link SickBrokerDetectionSettings#WINDOW_MS}. */
     static final long WAIT_MS_MAX = 4_000;
 
-    private final SortedMap<BrokerId, BrokerHealthHistory> brokers;
+    private final NavigableMap<BrokerId, BrokerHealthHistory> brokers;
     private final SickBrokerDetectionSettings settings;
     private final SlownessCauseFinder causes;
     private final Map<BrokerId, Long> waitsMs = new TreeMap<>();
@@ -32,7 +32,7 @@ final class SlowBrokerDetector {
     SlowBrokerDetector(
             ClusterImage image,
             BrokerId controller,
-            SortedMap<BrokerId, BrokerHealthHistory> brokers,
+            NavigableMap<BrokerId, BrokerHealthHistory> brokers,
             SickBrokerDetectionSettings settings) {
         this.brokers = brokers;
         this.settings = settings;
@@ -71,7 +71,8 @@ final class SlowBrokerDetector {
             }
         }
         if (waitMs(broker.id()) < (known.isEmpty() ? WAIT_MS_MAX : WAIT_MS_MAX / 2)) {
-            known.keySet().removeIf(directory -> doAllLeadersReportWaits || !causes.hasSickDisk(broker.id(), directory));
+            known.keySet()
+                    .removeIf(directory -> doAllLeadersReportWaits || !causes.hasSickDisk(broker.id(), directory));
             return known;
         }
         Map<DirectoryId, BrokerSymptom> found = new TreeMap<>(causes.of(broker.id()));

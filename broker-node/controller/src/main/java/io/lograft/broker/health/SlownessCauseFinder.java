@@ -1,15 +1,16 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
 import io.lograft.broker.health.BrokerHealthSample.OfThreads;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict.Kind;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -41,7 +42,7 @@ final class SlownessCauseFinder {
 
     private final ClusterImage image;
     private final BrokerId controller;
-    private final Map<BrokerId, BrokerHealthHistory> brokers;
+    private final NavigableMap<BrokerId, BrokerHealthHistory> brokers;
     private final SickBrokerDetectionSettings settings;
 
     /** Null until it is needed, because it compares all pairs of brokers. */
@@ -50,7 +51,7 @@ final class SlownessCauseFinder {
     SlownessCauseFinder(
             ClusterImage image,
             BrokerId controller,
-            Map<BrokerId, BrokerHealthHistory> brokers,
+            NavigableMap<BrokerId, BrokerHealthHistory> brokers,
             SickBrokerDetectionSettings settings) {
         this.image = image;
         this.controller = controller;
@@ -98,7 +99,8 @@ final class SlownessCauseFinder {
         BrokerHealthHistory own = brokers.get(broker);
         return own.latest().disks().stream()
                 .filter(disk -> disk.id().equals(directory) && isSlow(broker, disk))
-                .anyMatch(disk -> !isSaturated(broker, disk, own.worstReading(disk).oldestMs()));
+                .anyMatch(disk ->
+                        !isSaturated(broker, disk, own.worstReading(disk).oldestMs()));
     }
 
     /** The measured times include waits for a processor, so they must be longer where the threads are short of one. */
@@ -189,7 +191,7 @@ final class SlownessCauseFinder {
         long leastMs = Math.max(settings.slowMs() / 2, STANDS_OUT_FACTOR * Math.max(1, shortestMs));
         BadLinkSet links = new BadLinkSet();
         for (BrokerId one : brokers.keySet()) {
-            for (BrokerId other : brokers.headMap(one).keySet()) {
+            for (BrokerId other : brokers.headMap(one, false).keySet()) {
                 if (Math.min(roundTripMs(one, other), roundTripMs(other, one)) >= leastMs) {
                     links.add(one, other);
                 }

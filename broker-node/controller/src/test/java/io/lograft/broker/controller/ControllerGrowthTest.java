@@ -1,6 +1,5 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.AccessEntry;
@@ -24,6 +23,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -174,7 +174,14 @@ final class ControllerGrowthTest {
         for (BrokerImage broker : image.brokers().values()) {
             liveness.opened(broker.ref(), nowMs);
             clocks.record(broker.id(), nowMs, nowMs);
-            health.report(broker.ref(), new BrokerHealthSample(List.of(), 0, List.of()), nowMs);
+            health.report(
+                    broker.ref(),
+                    new BrokerHealthSample(
+                            List.of(),
+                            new BrokerHealthSample.OfThreads(0, 0, 0, 0, 5, 100),
+                            new BrokerHealthSample.OfLinks(List.of(), Map.of()),
+                            new BrokerHealthSample.OfCommits(Map.of(), 0)),
+                    nowMs);
             balancer.reported(broker.id(), loadOf(image), nowMs);
             Voter voter = Voter.parse("%s@host:7401/7400#%032x".formatted(broker.id(), broker.epoch()));
             quorum.add(new QuorumStatus.VoterStatus(voter, image.index(), image.index(), 0));

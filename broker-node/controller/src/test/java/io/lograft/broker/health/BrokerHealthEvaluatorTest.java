@@ -1,6 +1,5 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.health.BrokerHealthSample.OfCommits;
@@ -13,6 +12,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;

@@ -231,8 +231,9 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
      */
     public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> query) {
         return collectByShard(query)
-                .thenApply(found ->
-                        found.stream().flatMap(shard -> shard.entries().stream()).toList());
+                .thenApply(found -> found.stream()
+                        .flatMap(shard -> shard.entries().stream())
+                        .toList());
     }
 
     /** Like {@link #collect}, but tells which shards have answered. One that has yet to take the lead is missing. */

@@ -113,7 +113,8 @@ final class ConsoleTopicPages {
                 ? sorted(listed, one -> states.get(one.topic().name()).equals("ok") ? 0 : 1)
                 : byLoad;
         return new TopicList(
-                query.page(topics, one -> row(one.topic(), states.get(one.topic().name()), one.load())),
+                query.page(
+                        topics, one -> row(one.topic(), states.get(one.topic().name()), one.load())),
                 load.silentBrokers(),
                 request.denial(),
                 caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of(),

@@ -115,7 +115,9 @@ final class CompactionProgressTracker {
             return;
         }
         // A run for tombstones may end below the progress that a copy has inherited.
-        storeProgress(Math.max(checkpoint.cleanedTo(), truncations == truncationsBefore ? result.cleanedTo() : 0), result.nextHorizonMs());
+        storeProgress(
+                Math.max(checkpoint.cleanedTo(), truncations == truncationsBefore ? result.cleanedTo() : 0),
+                result.nextHorizonMs());
         hold.compacted(result.heldBelow());
     }
 

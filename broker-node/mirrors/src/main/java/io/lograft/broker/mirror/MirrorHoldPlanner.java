@@ -143,8 +143,7 @@ public final class MirrorHoldPlanner {
                 LongStream offsets = atRisk.contains(named)
                         ? LongStream.of(earliest(stored))
                         : byPartition.getOrDefault(named, List.of()).stream().mapToLong(Offset::offset);
-                long neededFrom = offsets
-                        .filter(offset -> offset >= earliest(stored)
+                long neededFrom = offsets.filter(offset -> offset >= earliest(stored)
                                 && offset < link.endOffsets().get(partition))
                         .min()
                         .orElse(Long.MAX_VALUE);

@@ -138,7 +138,9 @@ public final class MirrorOffsetBarrier {
      * not expire here while newer ones wait.
      */
     public Optional<Snapshot> reached(Copies copies) {
-        if (newest != null && newest.behind(copies).isEmpty() && copies.gapsIn(newest).isEmpty()) {
+        if (newest != null
+                && newest.behind(copies).isEmpty()
+                && copies.gapsIn(newest).isEmpty()) {
             inEffect = newest;
             gaps = List.of();
             oldest = null;

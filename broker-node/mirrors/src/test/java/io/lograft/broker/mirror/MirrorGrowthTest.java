@@ -46,7 +46,8 @@ final class MirrorGrowthTest {
                     Map<TopicPartition, Long> ends = Map.of(partition, 9L);
                     Map<TopicPartition, SourceClusterClient.Position> offsets =
                             Map.of(partition, new SourceClusterClient.Position(5, ""));
-                    barrier.add(new MirrorOffsetBarrier.Snapshot(step, new TreeMap<>(), new TreeMap<>(ends), Map.of()));
+                    barrier.add(new MirrorOffsetBarrier.Snapshot(
+                            step, new TreeMap<>(), Map.of(), new TreeMap<>(ends), Map.of()));
                     assertThat(barrier.reached(snapshot -> Map.of())).isEmpty();
                     Set<String> groups = Set.of("lasting", "guest-" + step);
                     groups.forEach(group -> policy.done(group, policy.due(group, offsets, ends, step), step));

@@ -56,7 +56,8 @@ final class MirrorReversalPlanTest {
 
         assertThat(plan.replacedQueues()).containsExactly("mail");
         assertThat(plan.moves())
-                .isEqualTo(Map.of(redriven.group(), Map.of(LATEST, 0L), new Group("mail", true, false), Map.of(JOBS, 5L)));
+                .isEqualTo(
+                        Map.of(redriven.group(), Map.of(LATEST, 0L), new Group("mail", true, false), Map.of(JOBS, 5L)));
     }
 
     private static MirrorReversalPlan plan(boolean givesUpRecords) {

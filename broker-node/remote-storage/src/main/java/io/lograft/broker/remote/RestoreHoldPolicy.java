@@ -1,11 +1,11 @@
 package io.lograft.broker.remote;
 
-import java.util.stream.LongStream;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /**
  * Decides how a partition's deleted records stay in remote storage for a restore point. Records are uploaded before the
@@ -48,8 +48,7 @@ final class RestoreHoldPolicy {
 
     /** Returns the start to commit without the store after a failed step, if retention takes all that is uploaded. */
     OptionalLong startWithoutStore(RemoteUploadPolicy policy, long nowMs) {
-        OptionalLong expired =
-                delaysStart(policy.tick().log()) ? OptionalLong.empty() : policy.startBeyondAllObjects();
+        OptionalLong expired = delaysStart(policy.tick().log()) ? OptionalLong.empty() : policy.startBeyondAllObjects();
         OptionalLong surplus = failingSinceMs <= nowMs - RestoreHoldConfig.SIZE_WAIT_MS
                 ? policy.startBeyondAllObjectsBySize()
                 : OptionalLong.empty();

@@ -1,6 +1,5 @@
 package io.lograft.broker.vitals;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
@@ -8,6 +7,7 @@ import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.replica.SlowCommitTally;
 import io.lograft.broker.replica.runtime.PartitionLoopContext;
 import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.List;

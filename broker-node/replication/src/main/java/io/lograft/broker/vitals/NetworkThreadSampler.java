@@ -1,8 +1,8 @@
 package io.lograft.broker.vitals;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.vitals.NetworkThreadInspector.State;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.ArrayList;
 import java.util.List;

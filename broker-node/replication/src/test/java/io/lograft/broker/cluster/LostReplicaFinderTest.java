@@ -1,6 +1,5 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.metadata.control.TopicNameExchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
@@ -12,6 +11,7 @@ import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;

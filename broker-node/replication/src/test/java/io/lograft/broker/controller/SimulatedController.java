@@ -1,10 +1,10 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.grpc.BindableService;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataCommitListener;
 import io.lograft.metadata.ratis.VoterSet;

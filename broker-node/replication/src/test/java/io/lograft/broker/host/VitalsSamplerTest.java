@@ -1,6 +1,5 @@
 package io.lograft.broker.host;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.concurrent.EventLoop;
@@ -14,6 +13,7 @@ import io.lograft.broker.vitals.NetworkThreadInspector.State;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.lograft.broker.sim;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -27,6 +26,7 @@ import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transport.BrokerChannelFactory;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;

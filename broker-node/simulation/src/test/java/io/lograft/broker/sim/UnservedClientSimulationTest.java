@@ -69,9 +69,10 @@ class UnservedClientSimulationTest {
         }
 
         private static boolean hasRecordsOnlyInTheStore(SimCluster cluster) {
-            return cluster.userPartitions().stream().anyMatch(partition -> cluster.machines().stream()
-                    .flatMap(machine -> machine.process().member().registry().find(partition).stream())
-                    .allMatch(replica -> replica.log().logStartOffset() > 0));
+            return cluster.userPartitions().stream()
+                    .anyMatch(partition -> cluster.machines().stream()
+                            .flatMap(machine -> machine.process().member().registry().find(partition).stream())
+                            .allMatch(replica -> replica.log().logStartOffset() > 0));
         }
 
         private static void killAllButTheLeader(SimCluster cluster, PartitionId partition) {

@@ -1,6 +1,5 @@
 package io.lograft.broker.app.member;
 
-import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.IsrProposalSender;
@@ -46,6 +45,7 @@ import io.lograft.broker.vitals.NetworkThreadInspector;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;

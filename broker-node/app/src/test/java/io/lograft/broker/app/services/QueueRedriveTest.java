@@ -1,6 +1,5 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.queue.UnfinishedQueueRecords;
 import static io.lograft.broker.app.services.QueueBench.LETTERS;
 import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.redrive.RedriveStep;

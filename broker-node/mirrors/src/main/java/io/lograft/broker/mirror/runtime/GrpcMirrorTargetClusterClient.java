@@ -82,7 +82,9 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
                 .thenApply(response -> new ListedGroups(
                         response.getGroupsList().stream()
                                 .map(group -> new MirrorLocalOffsets.Group(
-                                        group.getGroupId(), group.getKind().equals("share"), group.getMemberCount() > 0))
+                                        group.getGroupId(),
+                                        group.getKind().equals("share"),
+                                        group.getMemberCount() > 0))
                                 .toList(),
                         response.getLeaderEpochsMap()));
     }

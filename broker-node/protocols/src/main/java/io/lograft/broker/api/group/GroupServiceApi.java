@@ -1,7 +1,5 @@
 package io.lograft.broker.api.group;
 
-import io.lograft.proto.v1.GroupSummary;
-import java.util.Comparator;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.RequestFailedException;
@@ -33,6 +31,7 @@ import io.lograft.proto.v1.FindCoordinatorRequest;
 import io.lograft.proto.v1.FindCoordinatorResponse;
 import io.lograft.proto.v1.GroupDescription;
 import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.GroupSummary;
 import io.lograft.proto.v1.HeartbeatRequest;
 import io.lograft.proto.v1.HeartbeatResponse;
 import io.lograft.proto.v1.JoinGroupRequest;
@@ -44,6 +43,7 @@ import io.lograft.proto.v1.ListGroupsResponse;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.SyncGroupResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;

@@ -1,12 +1,12 @@
 package io.lograft.broker.kafka.admin;
 
-import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.RequestDuplicateKeyFinder;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
+import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;

@@ -1,37 +1,37 @@
 package io.lograft.broker.api.restore;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.Map;
-import io.lograft.proto.v1.RestoreTopicResponse;
-import io.lograft.proto.v1.RestoreTopicRequest;
-import io.lograft.model.TopicId;
-import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.broker.transport.GrpcCallerContext;
-import io.lograft.broker.remote.restore.TopicRestore;
-import io.lograft.broker.remote.restore.RestoreContext;
-import io.lograft.broker.gateway.FakeCall;
-import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.access.SecurityMode;
-import io.lograft.access.Operation;
-import io.lograft.access.AccessRule;
-import io.grpc.Context;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.gateway.FakeCall;
+import io.lograft.broker.remote.restore.RestoreContext;
+import io.lograft.broker.remote.restore.TopicRestore;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.RestoreTopicRequest;
+import io.lograft.proto.v1.RestoreTopicResponse;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the limit on concurrent restore calls, and who may exchange two topics. */
 final class RestoreServiceApiTest {

@@ -1,20 +1,20 @@
 package io.lograft.broker.kafka.admin;
 
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.Map;
-import io.lograft.model.TopicId;
-import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.broker.service.DynamicConfigService;
-import io.lograft.broker.fuzz.FuzzedMetadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -84,7 +84,11 @@ final class TopicHandlersTest {
         FuzzedMetadata metadata = broker.metadata();
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         new DynamicConfigService(metadata::submit)
-                .alter(SettingsOwner.ALL_BROKERS, Map.of("topic.policy.reserve.deleted.pattern", ".*"), List.of(), false)
+                .alter(
+                        SettingsOwner.ALL_BROKERS,
+                        Map.of("topic.policy.reserve.deleted.pattern", ".*"),
+                        List.of(),
+                        false)
                 .join();
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
         metadata.submit(new MetadataCommand.CreateTopic(

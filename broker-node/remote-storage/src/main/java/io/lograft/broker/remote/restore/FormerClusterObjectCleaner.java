@@ -149,7 +149,8 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         return context.bucket()
                 .downloads()
                 .storedManifest(pointer.manifestKey())
-                .thenCompose(manifest -> unreferenced(new UnreferencedKeyFinder(candidates, manifest.referencedEntries())))
+                .thenCompose(
+                        manifest -> unreferenced(new UnreferencedKeyFinder(candidates, manifest.referencedEntries())))
                 .thenCompose(unnamed -> delete(unnamed.stream()));
     }
 

@@ -1,7 +1,5 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.remote.format.RestorePoint;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -19,6 +17,7 @@ import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.MetadataCommand;
@@ -47,6 +46,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Deletions after a restore point, with the real writer, leader, uploader and restore. The test stands in for the
@@ -379,7 +379,8 @@ final class RestoreHoldTest {
         for (int round = 0; round < 2; round++) {
             broker().write(60);
             broker().pass(20_000);
-            assertThat(broker().log().logStartOffset()).isGreaterThan(broker().log().logEndOffset() - 30);
+            assertThat(broker().log().logStartOffset())
+                    .isGreaterThan(broker().log().logEndOffset() - 30);
         }
     }
 

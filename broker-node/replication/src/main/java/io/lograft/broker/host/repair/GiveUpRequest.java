@@ -78,8 +78,9 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
 
     /** Returns why these consequences are not accepted, if they are not. */
     public Optional<Failure> refusalOf(Result consequences) {
-        List<RepairSource> replicas =
-                consequences.doubtful().stream().filter(RepairSource.Replica.class::isInstance).toList();
+        List<RepairSource> replicas = consequences.doubtful().stream()
+                .filter(RepairSource.Replica.class::isInstance)
+                .toList();
         if (!replicas.isEmpty()) {
             // A replica that keeps the records would differ from the others for good (R3).
             return Optional.of(new Failure(
@@ -88,10 +89,11 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
                             + "; start that broker, or reassign the partition to other brokers"));
         }
         if (mode == Mode.SAFE && !consequences.usedCopies().isEmpty()) {
-            return Optional.of(new Failure(
-                    ErrorCode.UNSAFE_CHANGE,
-                    range + " can be filled from " + listed(consequences.usedCopies())
-                            + ", but deleted keys or aborted records may return, because the copies are compacted differently"));
+            return Optional.of(
+                    new Failure(
+                            ErrorCode.UNSAFE_CHANGE,
+                            range + " can be filled from " + listed(consequences.usedCopies())
+                                    + ", but deleted keys or aborted records may return, because the copies are compacted differently"));
         }
         if (mode == Mode.SAFE && !consequences.doubtful().isEmpty()) {
             return Optional.of(

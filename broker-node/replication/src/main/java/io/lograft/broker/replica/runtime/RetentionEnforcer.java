@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.log.retention.RetentionPolicy;
@@ -172,7 +172,8 @@ final class RetentionEnforcer {
         long holdMs = remote.restoreHold().holdMs();
         long old = logStart(
                 log, config.retention(), Math.min(highWatermark, restorePoint().unreadFrom()), wallMs);
-        long surplus = RetentionPolicy.logStart(log.retained(), config.retention(), highWatermark, OptionalLong.empty());
+        long surplus =
+                RetentionPolicy.logStart(log.retained(), config.retention(), highWatermark, OptionalLong.empty());
         long expired = Math.max(
                 onceUploaded(log, old, ageWait, holdMs),
                 onceUploaded(log, surplus, sizeWait, Math.min(holdMs, RestoreHoldConfig.SIZE_WAIT_MS)));

@@ -35,6 +35,7 @@ final class Ledger {
 
     /** How often each topic has come back after a deletion. */
     private final Map<TopicId, Integer> undeletions = new HashMap<>();
+
     private final Map<TopicId, List<Integer>> renamedEpochs = new HashMap<>();
 
     /** The deleted topics whose purge has begun. */
