@@ -13,7 +13,7 @@ import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.junit.jupiter.api.Test;
 
 final class TableWorkerStartPolicyTest {
-    private static final IOException DOWN = new IOException("cannot connect");
+    private final IOException down = new IOException("cannot connect");
 
     private long nowNs;
     private final TableWorkerStartPolicy start =
@@ -22,11 +22,11 @@ final class TableWorkerStartPolicyTest {
     @Test
     void theTimeoutCountsFromTheFirstFailure() {
         nowNs = 100;
-        assertThat(start.roundFailed("t", DOWN)).isTrue();
+        assertThat(start.roundFailed("t", down)).isTrue();
         assertThat(start.fatalFailure()).isEmpty();
 
         nowNs = 110;
-        start.roundFailed("t", DOWN);
+        start.roundFailed("t", down);
 
         assertThat(start.fatalFailure().orElseThrow()).hasMessage("t: cannot connect");
     }
@@ -35,11 +35,11 @@ final class TableWorkerStartPolicyTest {
     void afterTheTimeoutAJobCountsTheFailuresOfEachTable() {
         TableWorkerStartPolicy job =
                 new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs), true);
-        assertThat(job.roundFailed("t", DOWN)).isTrue();
+        assertThat(job.roundFailed("t", down)).isTrue();
 
         nowNs = 10;
 
-        assertThat(job.roundFailed("t", DOWN)).isFalse();
+        assertThat(job.roundFailed("t", down)).isFalse();
         assertThat(job.fatalFailure()).isEmpty();
     }
 

@@ -208,7 +208,7 @@ final class FeatureMemoryLoads {
      */
     void writeAtSource(Lograft atSource, List<Integer> partitions) {
         try (Producer producer = atSource.producer()) {
-            Stream.concat(partitions.stream(), partitions.stream())
+            partitions.stream().flatMap(partition -> Stream.of(partition, partition))
                     .sorted()
                     .map(partition -> producer.send(
                             ProducerRecord.of("mirrored", new byte[900_000]).withPartition(partition)))

@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror;
 
+import java.util.NavigableSet;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.TopicPartition;
@@ -53,7 +54,7 @@ public final class FailoverGroupsAtRisk {
 
     /** Adds those of the partitions that the group's entries do not name yet. */
     public void addMissing(String group, Collection<TopicPartition> partitions, ClusterImage image) {
-        SortedSet<TopicPartition> missing = new TreeSet<>(partitions);
+        NavigableSet<TopicPartition> missing = new TreeSet<>(partitions);
         groups.getOrDefault(group, new TreeSet<>())
                 .forEach(entry -> partitionsOf(entry, image).forEach(missing::remove));
         missing.stream()

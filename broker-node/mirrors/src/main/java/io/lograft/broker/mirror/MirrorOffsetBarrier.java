@@ -78,6 +78,11 @@ public final class MirrorOffsetBarrier {
         default List<TopicPartition> gapsIn(Snapshot snapshot) {
             return List.of();
         }
+
+        /** Returns the same end offsets, as if no copy had skipped records. */
+        default Copies withoutGaps() {
+            return snapshot -> endsFor(snapshot);
+        }
     }
 
     /**

@@ -9,7 +9,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -91,7 +91,7 @@ final class ReplacedTopicFence {
             ClassicRebalanceStateMachine rebalance,
             Map<String, OpaqueBytes> assignments,
             GroupContext context) {
-        SortedSet<String> names = new TreeSet<>();
+        NavigableSet<String> names = new TreeSet<>();
         for (ClassicMember member : members.all()) {
             names.addAll(topicsOf(member, assignments.getOrDefault(member.id(), OpaqueBytes.EMPTY), rebalance));
         }
@@ -108,9 +108,9 @@ final class ReplacedTopicFence {
     }
 
     /** A cooperative member also has positions in the partitions that it owned when it joined. */
-    private static SortedSet<String> topicsOf(
+    private static NavigableSet<String> topicsOf(
             ClassicMember member, OpaqueBytes assignment, ClassicRebalanceStateMachine rebalance) {
-        SortedSet<String> names = new TreeSet<>();
+        NavigableSet<String> names = new TreeSet<>();
         if (rebalance.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)) {
             ConsumerProtocolCodec.decodeAssignment(assignment)
                     .ifPresent(share -> share.partitions().stream()

@@ -187,7 +187,7 @@ final class MirrorOffsetSync {
         ClusterImage image = context.image();
         MirrorOffsetBarrier.Copies reported = MirrorOffsetBarrier.copies(image, reports);
         // The last snapshot is read after the copies have stopped, so it is newer than all their gaps.
-        MirrorOffsetBarrier.Copies copies = copy == MirrorOffsetSyncPhase.LAST ? reported::endsFor : reported;
+        MirrorOffsetBarrier.Copies copies = copy == MirrorOffsetSyncPhase.LAST ? reported.withoutGaps() : reported;
         policy.useTopics(image.mirrors().linksOf(mirror.name()).stream()
                 .collect(Collectors.toMap(
                         link -> image.topic(link.topic()).orElseThrow().name(), TopicLink::topic)));

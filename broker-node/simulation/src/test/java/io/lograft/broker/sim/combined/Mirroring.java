@@ -44,7 +44,7 @@ final class Mirroring implements CombinedPart {
         this.world = run.world();
         this.removal = run.mistake()
                 .neededInput()
-                .orElse(MirroredInput.values()[world.between(0, MirroredInput.values().length - 1)]);
+                .orElse(List.of(MirroredInput.values()).get(world.between(0, MirroredInput.values().length - 1)));
     }
 
     MirroredInput removal() {
