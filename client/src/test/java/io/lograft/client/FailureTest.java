@@ -106,7 +106,8 @@ class FailureTest {
     @Test
     void aSilentLeaderIsLeftForTheNextOne() {
         AtomicInteger batches = new AtomicInteger();
-        fake.faults(partition -> batches.incrementAndGet() == 3 ? Fault.SILENCE : Fault.NONE);
+        fake.faults(partition ->
+                batches.incrementAndGet() == 3 && fake.leader(PARTITION) == 1 ? Fault.SILENCE : Fault.NONE);
         CompletableFuture<Void> moving = CompletableFuture.runAsync(
                 () -> fake.moveLeader(PARTITION, 2), CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS));
 

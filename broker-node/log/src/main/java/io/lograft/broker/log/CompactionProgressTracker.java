@@ -32,6 +32,9 @@ final class CompactionProgressTracker {
     /** Whether one of the checkpoint's two files may be damaged, missing or outdated. */
     private boolean lacksCopy;
 
+    /** The end of the compacted batches that the last run did not reach, so that their horizons are unknown; or 0. */
+    private long horizonsUnknownBelow;
+
     /** The offset to which another replica needs this one to be compacted. */
     private long requestedCleanedTo;
 
@@ -52,14 +55,17 @@ final class CompactionProgressTracker {
         }
         List<CompactionSegmentInfo> shapes =
                 sealed.stream().map(Compaction::shapeOf).toList();
-        return Optional.of(CompactionPolicy.plan(
+        CompactionPolicy.Plan plan = CompactionPolicy.plan(
                         shapes,
                         stableEnd,
                         Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
                         cleanup.compaction(),
-                        nowMs)
+                        nowMs);
+        long horizonMs = hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE;
+        boolean reachesUnknownHorizons = horizonsUnknownBelow > 0 && plan.end() >= horizonsUnknownBelow;
+        return Optional.of(plan
                 .orOnceTombstonesMayGo(
-                        hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE,
+                        reachesUnknownHorizons ? 0 : horizonMs,
                         cleanup.compaction().restoreHold().passedHorizonMs(nowMs))
                 .orToReach(requestedCleanedTo));
     }
@@ -118,6 +124,7 @@ final class CompactionProgressTracker {
         storeProgress(
                 Math.max(checkpoint.cleanedTo(), truncations == truncationsBefore ? result.cleanedTo() : 0),
                 result.nextHorizonMs());
+        horizonsUnknownBelow = result.cleanedTo() < checkpoint.cleanedTo() ? checkpoint.cleanedTo() : 0;
         hold.compacted(result.heldBelow());
     }
 

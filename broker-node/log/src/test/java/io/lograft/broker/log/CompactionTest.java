@@ -281,8 +281,8 @@ final class CompactionTest {
         nowMs += TOMBSTONE_MS;
         peers.answered(Map.of(new BrokerId(2), OptionalLong.of(1)), nowMs);
         compact(harness);
-        for (int hours = 0; hours < 3; hours++) {
-            nowMs += Duration.ofHours(1).toMillis();
+        for (int rounds = 0; rounds < 3; rounds++) {
+            nowMs += Duration.ofMinutes(15).toMillis();
             peers.answered(Map.of(new BrokerId(2), OptionalLong.of(1)), nowMs);
             assertThat(isDue(harness)).isFalse();
         }

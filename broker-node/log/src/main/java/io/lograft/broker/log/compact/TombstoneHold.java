@@ -53,6 +53,10 @@ public final class TombstoneHold {
 
     /** Takes the end of a compaction, which has kept expired tombstones below this offset. */
     public void compacted(long keptBelow) {
+        if (heldBelow == 0) {
+            // The other replicas have not been asked to compact yet, so the wait for them begins now.
+            askedHorizonMs = Long.MIN_VALUE;
+        }
         heldBelow = keptBelow;
         pauseMs = 0;
     }

@@ -171,6 +171,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                             epochs,
                             follow.getRefilledBelow()));
             if (!isKnown) {
+                stream.forget(partition);
                 stream.add(new ReplicationMessageEncoder(partition)
                         .refusal(
                                 follow.getNumber(),

@@ -23,7 +23,7 @@ public final class ProduceSchemaValidator implements ProduceSchemaValidation {
     private final SchemaRegistryStore store;
     private final BoundedVirtualThreadExecutor reads;
 
-    /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
+    /** Shared with the registry, so that one part of the memory plan bounds both. */
     private final CachingSchemaParser parsed;
 
     private final SchemaViolationCounter violations = new SchemaViolationCounter();
