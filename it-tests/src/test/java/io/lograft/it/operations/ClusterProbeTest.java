@@ -111,6 +111,7 @@ class ClusterProbeTest {
      */
     @Test
     void aBrokerThatCannotForwardIsFound() throws Exception {
+        brokers.expectFaults();
         brokers.startSome(List.of(), root, "default.replication.factor=1");
         String external = "advertised.external.addresses=1@" + brokers.address(1) + ",2@" + brokers.address(2);
         brokers.configure(1, external);

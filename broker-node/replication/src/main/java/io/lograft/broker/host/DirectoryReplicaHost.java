@@ -260,7 +260,7 @@ public final class DirectoryReplicaHost {
     private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
             long highWatermark = directory.checkpointedHighWatermark(spec.name());
-            long firstNumber = registry.firstFollowNumber();
+            long firstNumber = registry.firstFollowNumber(spec.id());
             ReplicaRuntime runtime = new ReplicaRuntime(
                     spec,
                     setup.cores()

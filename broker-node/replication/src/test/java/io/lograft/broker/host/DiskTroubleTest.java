@@ -163,7 +163,7 @@ final class DiskTroubleTest {
         BrokerId other = new BrokerId(2);
         broker.configure(ledBy(other, 10));
         runtime(0).deliver(new ReplicaEvent.LeaderStreamOpened(other, ReplicationStreamKind.IN_SYNC, 1));
-        long number = new LocalReplicaRegistry().firstFollowNumber();
+        long number = new LocalReplicaRegistry().firstFollowNumber(id(0));
         // The leader asks it to drop a committed record.
         runtime(0).deliver(new ReplicaEvent.FollowingReceived(1, 10, number, 0, false, 0, null, 0));
         broker.pass(0);

@@ -460,7 +460,7 @@ final class HostedReplicasTest {
 
     /** Returns the number of the Follow that the leader has accepted. */
     private long follow(long startOffset, boolean startsOver) {
-        long number = new LocalReplicaRegistry().firstFollowNumber();
+        long number = new LocalReplicaRegistry().firstFollowNumber(OLD.id());
         ReplicaRuntime follower = broker.running(OLD);
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.CATCH_UP, 1));
         follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, startOffset, startsOver, 0, null, 0));

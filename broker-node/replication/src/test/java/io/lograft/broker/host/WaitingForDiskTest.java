@@ -58,7 +58,7 @@ final class WaitingForDiskTest {
         broker.configure(DiskTroubleTest.ledBy(OTHER, 10));
         outcomes.clear();
         broker.held.add("log-change");
-        long number = new LocalReplicaRegistry().firstFollowNumber();
+        long number = new LocalReplicaRegistry().firstFollowNumber(WAITING.id());
         List<Long> endsAtRelease = new ArrayList<>();
 
         partition.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));

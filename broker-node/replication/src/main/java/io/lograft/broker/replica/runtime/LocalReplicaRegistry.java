@@ -1,5 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.transport.ReplicaInbox;
 import io.lograft.model.PartitionId;
@@ -16,8 +18,10 @@ public final class LocalReplicaRegistry implements ReplicaInbox {
     private static final long FOLLOW_NUMBERS_PER_RUN = 1L << 32;
 
     private final Map<PartitionId, ReplicaRuntime> runtimes = new ConcurrentHashMap<>();
-    /** The first Follow number of the last run of any replica. A leader accepts no number twice, also after a directory move. */
-    private final AtomicLong followNumbers = new AtomicLong();
+    /** The partitions that have got the current range of Follow numbers. Guarded by this, like that range. */
+    private final Set<PartitionId> numbered = new HashSet<>();
+
+    private long firstFollowNumber = FOLLOW_NUMBERS_PER_RUN;
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
@@ -31,9 +35,22 @@ public final class LocalReplicaRegistry implements ReplicaInbox {
         return Optional.ofNullable(runtimes.get(partition));
     }
 
-    /** Reserves a range of Follow numbers that this process has not used, and returns the first. */
-    public long firstFollowNumber() {
-        return followNumbers.addAndGet(FOLLOW_NUMBERS_PER_RUN);
+    /**
+     * Reserves a range of Follow numbers that this process has not used for the partition, and returns the first. A leader
+     * accepts no number twice, also after a directory move.
+     */
+    public synchronized long firstFollowNumber(PartitionId partition) {
+        if (numbered.contains(partition)) {
+            beginFollowRange();
+        }
+        numbered.add(partition);
+        return firstFollowNumber;
+    }
+
+    /** No partition has used the new range, so nothing has to be remembered about the removed ones. */
+    private synchronized void beginFollowRange() {
+        firstFollowNumber += FOLLOW_NUMBERS_PER_RUN;
+        numbered.clear();
     }
 
     /** All replicas now. */
@@ -66,6 +83,7 @@ public final class LocalReplicaRegistry implements ReplicaInbox {
 
     public void remove(ReplicaRuntime runtime) {
         if (runtimes.remove(runtime.id(), runtime)) {
+            beginFollowRange();
             watchers.forEach(watcher -> watcher.removed(runtime));
         }
     }
