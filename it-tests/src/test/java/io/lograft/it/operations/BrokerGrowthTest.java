@@ -54,8 +54,20 @@ final class BrokerGrowthTest {
     /** Half of what one entry for each guest adds between the two counts. */
     private static final int GROWTH_MAX = (ROUNDS - 1) * GUESTS_PER_ROUND / 2;
 
-    /** The events, the metrics' history and the usage by client have limits that this history does not reach. */
+    /**
+     * The events, the metrics' history, the usage by client and Netty's pool have limits that this history does not reach. The
+     * last ten seconds of health samples may not be complete at the first count.
+     */
     private static final Set<String> BOUNDED = Set.of(
+            "BrokerHealthHistory$Round",
+            "BrokerHealthSample",
+            "BrokerHealthSample$OfCommits",
+            "BrokerHealthSample$OfDisk",
+            "BrokerHealthSample$OfLinks",
+            "BrokerHealthSample$OfThreads",
+            "DirectoryId",
+            "RecentSum$Entry",
+            "ChannelOutboundBuffer$Entry",
             "EventLog$Entry",
             "Resource",
             "MetricsTimeSeries$Key",
