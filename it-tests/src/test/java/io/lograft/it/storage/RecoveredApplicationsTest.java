@@ -66,6 +66,9 @@ class RecoveredApplicationsTest {
     @Test
     void deletedTopicsComeBackWhileTheApplicationsRun() throws IOException {
         openTheShop(uploadsTo(bucket()));
+        // The manual asks for this with Kafka Streams. Otherwise results go to a topic that a client has created again.
+        List<Shell.Result> commands = new ArrayList<>();
+        commands.add(eastAdmin.tries("broker config --set topic.policy.reserve.deleted.pattern=.*"));
         try (ShopApplications applications = start(east, Start.WORKING)) {
             List<String> backlog = workThenBuildABacklog(applications);
 
@@ -73,20 +76,21 @@ class RecoveredApplicationsTest {
             eastAdmin.runs("topic delete mails");
             applications.release();
             applications.awaitPrinted("invoice " + backlog.getFirst());
-            List<Shell.Result> restores = new ArrayList<>(List.of(undelete(INVOICES), undelete(MAILS)));
+            commands.add(undelete(INVOICES));
+            commands.add(undelete(MAILS));
 
             workThenBuildABacklog(applications);
             eastAdmin.runs("topic delete orders");
             applications.awaitPrinted("orders=UNKNOWN_TOPIC");
-            restores.add(undelete(ORDERS));
+            commands.add(undelete(ORDERS));
             applications.release();
 
             ledger.assertEachOrderHasItsResults(east, applications);
-            restores.forEach(Shell.Result::orFail);
+            commands.forEach(Shell.Result::orFail);
         }
     }
 
-    /** A Kafka consumer with the default settings asks for the topic first, which creates one that is missing. */
+    /** A Kafka consumer with the default settings asks for the topic first, which would create a missing one. */
     private Shell.Result undelete(TopicPartition partition) {
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", east.kafkaBootstrap()),
