@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@link #grow} must have a load for each part, or this class does not compile.
  */
-@Tag("operations")
+@Tag("security")
 @Timeout(600)
 final class FullMemoryPlanTest {
     private static final Duration FILL_MAX = Duration.ofSeconds(90);
@@ -125,7 +125,7 @@ final class FullMemoryPlanTest {
         source.startSome(List.of(), root.resolve("source"));
         source.launch(source.ids());
         Path bucket = Files.createDirectories(root.resolve("bucket"));
-        // The limits on network buffers leave no room for the allocator's overhead within the JVM's default.
+        // The launcher allows as much, which is 1.5 times the heap.
         brokers.surround(1, Map.of("_JAVA_OPTIONS", "-XX:MaxDirectMemorySize=384m"));
         brokers.startSome(
                 List.of(1),
@@ -288,11 +288,12 @@ final class FullMemoryPlanTest {
             return usage.used(MemoryBudgetCategory.Kind.REQUESTS) - usage.used(MemoryBudgetCategory.LOG_TAILS) < 1 << 20
                     && usage.used(MemoryBudgetCategory.RESPONSES) == 0;
         });
-        try (Producer producer = cluster.producer()) {
-            producer.send(ProducerRecord.of("stalled", null, new byte[900_000])).join();
-        }
+        // The state still fills its share of the heap, so a new producer needs room as well.
         for (int group = 0; group < groupCount / 2; group++) {
             cluster.admin().groups().delete("group-" + group);
+        }
+        try (Producer producer = cluster.producer()) {
+            producer.send(ProducerRecord.of("stalled", null, new byte[900_000])).join();
         }
         assertThat(KafkaStateLoads.commit(kafka, groupCount, ""))
                 .as("new groups")
