@@ -377,7 +377,8 @@ final class ReplicaRepairer {
         if (refusal.isPresent() || request.mode() == GiveUpRequest.Mode.DRY_RUN) {
             endGiveUp(refusal);
         } else {
-            LOG.warn("{}: an operator replaces {} from {}", replica.name(), request.range(), replacements);
+            String action = consequences.usedCopies().isEmpty() ? "gives up the records of" : "forces the repair of";
+            LOG.warn("{}: an operator {} {}", replica.name(), action, request.range());
             core.giveUp(replacements);
         }
     }
