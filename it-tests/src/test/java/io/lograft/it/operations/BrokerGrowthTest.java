@@ -92,7 +92,7 @@ final class BrokerGrowthTest {
                 "log.journal.bytes=131072",
                 "metadata.log.max.entries.between.snapshots=100",
                 "log.cleaner.backoff.ms=500",
-                "transactional.id.expiration.ms=1000",
+                "transactional.id.expiration.ms=15000",
                 "offsets.topic.num.partitions=2",
                 "transaction.state.log.num.partitions=2",
                 "share.coordinator.state.topic.num.partitions=2");
