@@ -208,7 +208,8 @@ final class FeatureMemoryLoads {
      */
     void writeAtSource(Lograft atSource, List<Integer> partitions) {
         try (Producer producer = atSource.producer()) {
-            partitions.stream().flatMap(partition -> Stream.of(partition, partition))
+            partitions.stream()
+                    .flatMap(partition -> Stream.of(partition, partition))
                     .sorted()
                     .map(partition -> producer.send(
                             ProducerRecord.of("mirrored", new byte[900_000]).withPartition(partition)))

@@ -56,15 +56,14 @@ final class CompactionProgressTracker {
         List<CompactionSegmentInfo> shapes =
                 sealed.stream().map(Compaction::shapeOf).toList();
         CompactionPolicy.Plan plan = CompactionPolicy.plan(
-                        shapes,
-                        stableEnd,
-                        Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
-                        cleanup.compaction(),
-                        nowMs);
+                shapes,
+                stableEnd,
+                Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
+                cleanup.compaction(),
+                nowMs);
         long horizonMs = hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE;
         boolean reachesUnknownHorizons = horizonsUnknownBelow > 0 && plan.end() >= horizonsUnknownBelow;
-        return Optional.of(plan
-                .orOnceTombstonesMayGo(
+        return Optional.of(plan.orOnceTombstonesMayGo(
                         reachesUnknownHorizons ? 0 : horizonMs,
                         cleanup.compaction().restoreHold().passedHorizonMs(nowMs))
                 .orToReach(requestedCleanedTo));

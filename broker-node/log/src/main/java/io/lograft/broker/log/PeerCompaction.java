@@ -22,7 +22,8 @@ public final class PeerCompaction {
 
     /** Returns the offset to which the other replicas are to be compacted, if they must be asked now. */
     public OptionalLong nextRequest(long nowMs) {
-        return contents.config().cleanup().compacts() && !contents.config().cleanup().isPaused()
+        return contents.config().cleanup().compacts()
+                        && !contents.config().cleanup().isPaused()
                 ? compactions.hold().nextRequest(compactions.nextHorizonMs(), nowMs)
                 : OptionalLong.empty();
     }

@@ -8,8 +8,8 @@ import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 

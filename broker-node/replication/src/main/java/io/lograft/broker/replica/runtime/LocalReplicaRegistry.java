@@ -1,17 +1,16 @@
 package io.lograft.broker.replica.runtime;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.transport.ReplicaInbox;
 import io.lograft.model.PartitionId;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The replicas that run in this broker. Safe for use by several threads. */
 public final class LocalReplicaRegistry implements ReplicaInbox {
