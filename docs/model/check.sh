@@ -45,6 +45,13 @@ found  commits-below-minimum          -DM_COMMITS_BELOW_MINIMUM -DCRASHES=0
 found  joins-at-high-watermark        -DM_JOINS_AT_HIGH_WATERMARK -DCRASHES=0
 found  positions-kept                 -DM_POSITIONS_KEPT -DCRASHES=0
 found  position-outlives-registration -DM_POSITION_OUTLIVES_REGISTRATION -DLOSSES=1 -DCRASHES=0
+found  doubtful-leader                -DREACH_DOUBTFUL_LEADER -DQUORUM -DPOWER_CUTS -DCRASHES=2 -DLOSSES=1 -DRECORDS=1
+found  tails-ignored                  -DM_TAILS_IGNORED -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
+found  first-doubtful-leads           -DM_FIRST_DOUBTFUL_LEADS -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
+found  smaller-isr-not-confirmed      -DM_SMALLER_ISR_NOT_CONFIRMED -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
+found  confirms-before-flush          -DM_CONFIRMS_BEFORE_FLUSH -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
+found  skips-while-proposing          -DM_SKIPS_WHILE_PROPOSING -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
+holds  quorum-one-record              -DQUORUM -DPOWER_CUTS -DCRASHES=2 -DLOSSES=1 -DRECORDS=1
 holds  commit-one-record              -DPOWER_CUTS -DCRASHES=2 -DHAND_OVERS -DRECORDS=1
 holds  commit-two-epochs              -DPOWER_CUTS -DCRASHES=1 -DHAND_OVERS -DLEADER_EPOCHS=2
 holds  no-crash-three-epochs          -DCRASHES=0
@@ -55,6 +62,7 @@ holds  os-or-disk-one-record          -DLOSSES=2 -DCRASHES=1 -DRECORDS=1
 holds  os-or-disk-two-epochs          -DLOSSES=1 -DCRASHES=1 -DLEADER_EPOCHS=2
 holds  marks-two-epochs               -DMARKS -DCRASHES=1 -DLEADER_EPOCHS=2
 sample commit-larger                  -DPOWER_CUTS -DCRASHES=2 -DHAND_OVERS -DRECORDS=3 -DLEADER_EPOCHS=4
+sample quorum-larger                  -DQUORUM -DPOWER_CUTS -DCRASHES=3 -DLOSSES=1 -DHAND_OVERS -DRECORDS=3 -DLEADER_EPOCHS=4
 sample os-or-disk-larger              -DLOSSES=2 -DCRASHES=1 -DHAND_OVERS -DRECORDS=3 -DLEADER_EPOCHS=4
 END
 }

@@ -24,6 +24,7 @@
  * POWER_CUTS       flush.mode=commit: what is in the log and what is flushed differ, and a power cut loses the difference
  * LOSSES=n         up to n times a broker comes back with its log cut somewhere, knows it and says so: power cuts with
  *                  flush.mode=os, where no flush is waited for, and damaged or empty disks with any mode
+ * QUORUM           flush.mode=quorum, together with POWER_CUTS: the commit mode changes between QUORUM and COMMIT
  * HAND_OVERS       the controller moves leadership though the leader lives
  * MARKS            followers have a high watermark, too, and begin to lead with it
  * M_...            deliberate mistakes: the checker must find them
@@ -54,6 +55,14 @@ byte eligible = 0;
 byte fenced = 0;
 /* Who has been proposed to join under the present partition epoch, by its present broker epoch. */
 byte joiners = 0;
+#ifdef QUORUM
+bit isQuorum = 1;           /* the commit mode is QUORUM, and otherwise COMMIT */
+byte doubtful = 0;
+byte reported[BROKERS] = 0; /* the rank of a doubtful replica's log [LostMember] */
+#else
+#define isQuorum false
+#define doubtful 0
+#endif
 
 /* ---- the brokers */
 
@@ -80,6 +89,13 @@ byte epochStart[BROKERS] = 0;
 byte joining[BROKERS] = 0;  /* whom it has proposed to join under the partition epoch that it knows */
 byte known[9] = 0;          /* by leader * 3 + follower: 0 unknown, else the position acknowledged, plus 1 */
 #define POSITION_KNOWN(l, f) known[(l) * 3 + (f)]
+#ifdef QUORUM
+byte knownEnds[9] = 0;      /* like `known`, for the log end */
+#define END_KNOWN(l, f) knownEnds[(l) * 3 + (f)]
+byte seesQuorum = 1;        /* the leaders that take the commit mode for QUORUM */
+byte seesCandidates = 0;    /* the leaders that know of an eligible or doubtful replica */
+byte changing[BROKERS] = 0; /* the set with which it has proposed the other commit mode, under the epoch it knows */
+#endif
 
 /* ---- what only an observer knows */
 
@@ -99,6 +115,9 @@ byte crashes = 0;
 #endif
 #ifdef LOSSES
 byte losses = 0;
+#define LOST_DISKS losses
+#else
+#define LOST_DISKS 0
 #endif
 #ifdef M_LEAVERS_NOT_COUNTED
 byte leaving[BROKERS] = 0;
@@ -121,6 +140,7 @@ SCRATCH oldLeader;
 SCRATCH oldIsr;
 SCRATCH oldEligible;
 SCRATCH oldEpoch;
+SCRATCH oldDoubtful;
 SCRATCH target;
 SCRATCH mine;
 SCRATCH theirs;
@@ -138,6 +158,7 @@ inline clearScratch() {
     oldIsr = 0;
     oldEligible = 0;
     oldEpoch = 0;
+    oldDoubtful = 0;
     target = 0;
     mine = 0;
     theirs = 0;
@@ -211,6 +232,10 @@ inline outdate(l) {
 inline checkMembers() {
     assert(!HAS(isr | eligible, 0) || HOLDS_COMMITTED(0));
     assert(!HAS(isr | eligible, 1) || HOLDS_COMMITTED(1));
+#ifdef QUORUM
+    /* Any two replicas that have kept their disks get a leader. */
+    assert(!isQuorum || SIZE(isr | eligible | doubtful) + LOST_DISKS >= BROKERS);
+#endif
     assert(!HAS(isr | eligible, 2) || HOLDS_COMMITTED(2))
 }
 
@@ -267,8 +292,35 @@ inline beginDraft() {
     oldEpoch = leaderEpoch;
     oldIsr = isr;
     oldEligible = eligible;
+    oldDoubtful = doubtful;
     holders = isr | eligible
 }
+
+#ifdef QUORUM
+inline keepDoubtful(kept) {
+    doubtful = doubtful & (kept);
+    reported[0] = (HAS(doubtful, 0) -> reported[0] : 0);
+    reported[1] = (HAS(doubtful, 1) -> reported[1] : 0);
+    reported[2] = (HAS(doubtful, 2) -> reported[2] : 0)
+}
+
+/* The former members are no longer needed [PartitionChangeBuilder.acceptProposal]. */
+inline confirm(members, mode) {
+    holders = holders & (members);
+    keepDoubtful(0);
+    isQuorum = mode
+}
+
+#ifdef M_FIRST_DOUBTFUL_LEADS
+#define DOUBTFUL_NEEDED 1
+#else
+#define DOUBTFUL_NEEDED 2
+#endif
+#define RANK(b) (end[b] == 0 -> 0 : EPOCH_OF(AT(log[b], end[b] - 1)) * 8 + end[b])
+#define OUTRANKS(b, other, set) (!HAS(set, other) || reported[b] >= reported[other])
+#define IS_LONGEST(b, set) (HAS(set, b) && OUTRANKS(b, 0, set) && OUTRANKS(b, 1, set) && OUTRANKS(b, 2, set))
+#define LONGEST(set) (IS_LONGEST(0, set) -> 1 : (IS_LONGEST(1, set) -> 2 : 4))
+#endif
 
 inline changeIsr(next) {
     outside = 0;
@@ -276,12 +328,23 @@ inline changeIsr(next) {
 #ifdef M_ELIGIBLE_NEVER_EMPTIED
     :: true -> outside = holders & ~(next)
 #else
-    :: SIZE(next) < MINIMUM -> outside = holders & ~(next)
+    :: SIZE(next) < MINIMUM || isQuorum -> outside = holders & ~(next)
     :: else
 #endif
     fi;
     holders = holders | (next);
     isr = next;
+#ifdef QUORUM
+    keepDoubtful(~isr);
+#ifdef M_SMALLER_ISR_NOT_CONFIRMED
+    if
+    :: isQuorum && SIZE(isr) == 2 ->
+        confirm(isr, false);
+        outside = 0
+    :: else
+    fi;
+#endif
+#endif
     eligible = outside
 }
 
@@ -312,6 +375,16 @@ inline settle() {
         fi
     :: else ->
         live = eligible & ~fenced;
+#ifdef QUORUM
+        if
+        :: live == 0 && SIZE(doubtful & ~fenced) >= DOUBTFUL_NEEDED ->
+            live = LONGEST(doubtful & ~fenced);
+#ifdef REACH_DOUBTFUL_LEADER
+            assert(LOST_DISKS == 0 || committedEnd == 0 || (HAS(doubtful, 0) -> HOLDS_COMMITTED(0) : true));
+#endif
+        :: else
+        fi;
+#endif
 #ifdef M_LEADER_OUTSIDE_BOTH_SETS
         live = (live != 0 -> live : ALL & ~fenced);
 #endif
@@ -342,14 +415,15 @@ inline nextPartitionEpoch() {
 
 inline endSilently() {
     if
-    :: leader == oldLeader && leaderEpoch == oldEpoch && isr == oldIsr && eligible == oldEligible
+    :: leader == oldLeader && leaderEpoch == oldEpoch && isr == oldIsr && eligible == oldEligible &&
+        doubtful == oldDoubtful
     :: else -> nextPartitionEpoch()
     fi
 }
 
 inline endDraft() {
     endSilently();
-    fenced = fenced & (isr | eligible); /* who is in neither set may as well be let in again at once */
+    fenced = fenced & (isr | eligible | doubtful); /* who is in none of the sets may as well be let in again at once */
     checkMembers()
 }
 
@@ -360,6 +434,11 @@ inline endDraft() {
 /* ---- what a broker does when it hears of the metadata [PartitionReplica, LeaderRole, FollowerRole] */
 
 inline forgetFollowers(b) {
+#ifdef QUORUM
+    END_KNOWN(b, 0) = 0;
+    END_KNOWN(b, 1) = 0;
+    END_KNOWN(b, 2) = 0;
+#endif
     known[(b) * 3] = 0;
     known[(b) * 3 + 1] = 0;
     known[(b) * 3 + 2] = 0
@@ -370,6 +449,11 @@ inline endRoles(b) {
     forgetFollowers(b);
 #endif
     joining[b] = 0;
+#ifdef QUORUM
+    changing[b] = 0;
+    seesQuorum = seesQuorum & ~BIT(b);
+    seesCandidates = seesCandidates & ~BIT(b);
+#endif
     epochStart[b] = 0;
     seenIsr[b] = 0;
     knowsRegistration[b] = 0;
@@ -384,6 +468,9 @@ inline endRoles(b) {
 }
 
 inline forgetIfRegisteredAnew(b, f) {
+#ifdef QUORUM
+    END_KNOWN(b, f) = (HAS(knowsRegistration[b], f) -> END_KNOWN(b, f) : 0);
+#endif
     POSITION_KNOWN(b, f) = (HAS(knowsRegistration[b], f) -> POSITION_KNOWN(b, f) : 0)
 }
 
@@ -407,6 +494,9 @@ inline learn(b) {
         if
         :: !HAS(knowsPartition, b) ->
             joining[b] = 0;
+#ifdef QUORUM
+            changing[b] = 0;
+#endif
 #ifdef M_LEAVERS_NOT_COUNTED
             leaving[b] = 0;
 #endif
@@ -421,6 +511,10 @@ inline learn(b) {
     if
     :: leader == b ->
         seenIsr[b] = isr;
+#ifdef QUORUM
+        seesQuorum = seesQuorum & ~BIT(b) | (isQuorum << b);
+        seesCandidates = seesCandidates & ~BIT(b) | (((eligible | doubtful) != 0) << b);
+#endif
         knowsRegistration[b] = ALL;
         knowsPartition = knowsPartition | BIT(b)
     :: else
@@ -479,7 +573,11 @@ inline truncate(f) {
 /* Its acknowledgement arrives at once. That it may come later, or never, is in what the leader then leaves undone. */
 inline acknowledge(f) {
     if
-    :: LEADER_ANSWERS(f) && HAS(following, f) -> POSITION_KNOWN(seenLeader[f], f) = POSITION(f) + 1
+    :: LEADER_ANSWERS(f) && HAS(following, f) ->
+#ifdef QUORUM
+        END_KNOWN(seenLeader[f], f) = end[f] + 1;
+#endif
+        POSITION_KNOWN(seenLeader[f], f) = POSITION(f) + 1
     :: else
     fi
 }
@@ -516,9 +614,40 @@ inline join(l, f) {
 
 #define HAS_POSITION(l, f, offset) ((f) == (l) || !HAS(COUNTED(l), f) || POSITION_KNOWN(l, f) > (offset))
 
-#define MAY_COMMIT(l) (IS_LEADING(l) && IS_LARGE_ENOUGH(l) && POSITION(l) > highWatermark[l] \
+#define ALL_HAVE_NEXT(l) (IS_LEADING(l) && IS_LARGE_ENOUGH(l) && POSITION(l) > highWatermark[l] \
     && HAS_POSITION(l, 0, highWatermark[l] + 1) && HAS_POSITION(l, 1, highWatermark[l] + 1) \
     && HAS_POSITION(l, 2, highWatermark[l] + 1))
+
+#ifdef QUORUM
+/* The commit mode QUORUM [IsrPolicy.maySkipOneFlush, FollowerTracker.quorumPosition]. */
+#ifdef M_SKIPS_WHILE_PROPOSING
+#define MAY_SKIP(l) (HAS(seesQuorum, l) && seenIsr[l] == ALL)
+#else
+#define MAY_SKIP(l) (HAS(seesQuorum, l) && seenIsr[l] == ALL && changing[l] == 0)
+#endif
+#define HAS_FLUSHED(l, f, offset) ((f) == (l) -> flushed[l] >= (offset) : POSITION_KNOWN(l, f) > (offset))
+#define HAS_NEXT(l, f) ((f) == (l) -> end[l] > highWatermark[l] : END_KNOWN(l, f) > highWatermark[l] + 1)
+#define FLUSHED_BY(l, offset) (HAS_FLUSHED(l, 0, offset) | (HAS_FLUSHED(l, 1, offset) << 1) | (HAS_FLUSHED(l, 2, offset) << 2))
+#define QUORUM_HAS_NEXT(l) (IS_LEADING(l) && MAY_SKIP(l) && HAS_NEXT(l, 0) && HAS_NEXT(l, 1) && HAS_NEXT(l, 2) \
+    && HAS_FLUSHED(l, 0, highWatermark[l] + 1) + HAS_FLUSHED(l, 1, highWatermark[l] + 1) \
+    + HAS_FLUSHED(l, 2, highWatermark[l] + 1) >= 2)
+#define MAY_COMMIT(l) (!HAS(seesCandidates, l) && (ALL_HAVE_NEXT(l) || QUORUM_HAS_NEXT(l)))
+
+/* The other commit mode is proposed with a set whose members have flushed all that may be committed [IsrPolicy]. */
+#ifdef M_CONFIRMS_BEFORE_FLUSH
+#define IS_FLUSHED_IN(l, set) true
+#else
+#define IS_FLUSHED_IN(l, set) (((set) & ~FLUSHED_BY(l, NEEDED(l))) == 0)
+#endif
+#define MAY_CHANGE_MODE(l, set) (IS_LEADING(l) && HAS(knowsPartition, l) && changing[l] == 0 && HAS(set, l) \
+    && ((set) & ~(seenIsr[l] | joining[l])) == 0 && (HAS(seesQuorum, l) || (set) == ALL) && IS_FLUSHED_IN(l, set))
+#define CHANGE_MODE(set) :: d_step { \
+    MAY_CHANGE_MODE(_pid, set) -> \
+    changing[_pid] = set; \
+    printf("broker %d proposes the other commit mode with the set %d\n", _pid, set) }
+#else
+#define MAY_COMMIT(l) ALL_HAVE_NEXT(l)
+#endif
 
 /* The high watermark moves by one; what waits for it is acknowledged, and consumers see it. */
 inline commit(l) {
@@ -589,9 +718,24 @@ inline restart(b, newEnd, isLoss) {
 
     beginDraft();
     fenced = fenced & ~BIT(b);
+#if defined(QUORUM) && !defined(M_TAILS_IGNORED)
+    /* Any restart may have been a power cut. */
+    if
+    :: !isLoss && isQuorum && HAS(isr | eligible | doubtful, b) ->
+        isr = isr & ~BIT(b);
+        eligible = eligible & ~BIT(b);
+        holders = holders & ~BIT(b);
+        doubtful = doubtful | BIT(b);
+        reported[b] = RANK(b)
+    :: else
+    fi;
+#endif
 #ifndef M_LOSS_NOT_TOLD
     if
     :: isLoss ->
+#ifdef QUORUM
+        keepDoubtful(~BIT(b));
+#endif
         isr = isr & ~BIT(b);
         eligible = eligible & ~BIT(b);
         holders = holders & ~BIT(b)
@@ -627,6 +771,12 @@ endless:
     :: d_step { MAY_JOIN(_pid, 0) -> join(_pid, 0) }
     :: d_step { MAY_JOIN(_pid, 1) -> join(_pid, 1) }
     :: d_step { MAY_JOIN(_pid, 2) -> join(_pid, 2) }
+#ifdef QUORUM
+    CHANGE_MODE(3)
+    CHANGE_MODE(5)
+    CHANGE_MODE(6)
+    CHANGE_MODE(7)
+#endif
 #ifdef M_LEAVERS_NOT_COUNTED
     :: d_step {
         IS_LEADING(_pid) && HAS(knowsPartition, _pid) && leaving[_pid] == 0 && seenIsr[_pid] == ALL ->
@@ -813,9 +963,9 @@ inline fence(set) {
 active proctype Controller() {
 endless:
     do
-    :: d_step { HAS((isr | eligible) & ~fenced, 0) && MAY_DO_WITHOUT(0) -> fence(1) }
-    :: d_step { HAS((isr | eligible) & ~fenced, 1) && MAY_DO_WITHOUT(1) -> fence(2) }
-    :: d_step { HAS((isr | eligible) & ~fenced, 2) && MAY_DO_WITHOUT(2) -> fence(4) }
+    :: d_step { HAS((isr | eligible | doubtful) & ~fenced, 0) && MAY_DO_WITHOUT(0) -> fence(1) }
+    :: d_step { HAS((isr | eligible | doubtful) & ~fenced, 1) && MAY_DO_WITHOUT(1) -> fence(2) }
+    :: d_step { HAS((isr | eligible | doubtful) & ~fenced, 2) && MAY_DO_WITHOUT(2) -> fence(4) }
     /* All brokers fall silent at once: one command. */
     :: d_step { ((isr | eligible) & ~fenced) != 0 -> fence(ALL) }
     ACCEPT(1)
@@ -825,6 +975,21 @@ endless:
     ACCEPT(5)
     ACCEPT(6)
     ACCEPT(7)
+#ifdef QUORUM
+    :: d_step {
+        leader != NOBODY && IS_LEADING(leader) && seenLeaderEpoch[leader] == leaderEpoch && changing[leader] != 0 &&
+        MAY_ARRIVE(changing[leader]) && (changing[leader] & ~isr & fenced) == 0 ->
+        beginDraft();
+        target = changing[leader];
+        confirm(target, !isQuorum);
+        changeIsr(target);
+        settle();
+        nextPartitionEpoch();
+        checkMembers();
+        printf("the controller accepts the in-sync set %d, and QUORUM is %d\n", isr, isQuorum);
+        clearScratch()
+    }
+#endif
 #ifdef HAND_OVERS
     TAKE_OVER(0)
     TAKE_OVER(1)

@@ -5,5 +5,7 @@ public enum FlushMode {
     /** The record is fsynced. */
     COMMIT,
     /** The record is in the page cache of the operating system. */
-    OS
+    OS,
+    /** The record is in the page cache of every replica, and all but one of them, at least two, have fsynced it. */
+    QUORUM
 }

@@ -14,7 +14,7 @@ import io.lograft.client.TransactionalProducer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.ReplicatedTopics;
-import io.lograft.it.fixtures.SmallDisk;
+import io.lograft.it.fixtures.PowerSupply;
 import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
@@ -48,7 +48,6 @@ class PowerLossTest {
     /** They are flushed in turns, one each second, so some always have records that are only in the page cache. */
     private static final int CONTROL_PARTITIONS = 10;
 
-    private static final int DISK_MEGABYTES = 600;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @RegisterExtension
@@ -57,16 +56,16 @@ class PowerLossTest {
     @TempDir
     Path directory;
 
-    private final List<SmallDisk> disks = new ArrayList<>();
+    private final PowerSupply power = new PowerSupply(brokers);
 
     @AfterEach
     void unmount() {
-        disks.forEach(SmallDisk::close);
+        power.close();
     }
 
     @Test
     void onlyTheTopicWithoutFsyncsLosesAcknowledgedRecords() throws Exception {
-        mountDisks();
+        power.mountDisks(directory);
         brokers.start(directory);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             TestTopic.create(cluster);
@@ -84,7 +83,7 @@ class PowerLossTest {
                 cluster.admin().addPartitions(ATOMIC, 2);
                 writeControl(cluster);
 
-                cutPower();
+                power.cut();
                 brokers.restart(brokers.ids());
 
                 load.awaitMore(500, PATIENCE);
@@ -100,15 +99,6 @@ class PowerLossTest {
             assertThat(cluster.admin().endOffsets(control))
                     .as("the ends of the control, which had a record in each partition")
                     .containsValue(0L);
-        }
-    }
-
-    private void mountDisks() throws IOException {
-        for (int id : brokers.ids()) {
-            Optional<SmallDisk> disk = SmallDisk.mount(
-                    directory.resolve("image-" + id), ClusterProcesses.home(directory, id), DISK_MEGABYTES);
-            assumeThat(disk).as("mounting needs a loop device").isPresent();
-            disks.add(disk.orElseThrow());
         }
     }
 
@@ -130,19 +120,6 @@ class PowerLossTest {
                             producer.send(ProducerRecord.of(CONTROL, "cached").withPartition(number)))
                     .toList()
                     .forEach(CompletableFuture::join);
-        }
-    }
-
-    /** A killed process leaves its page cache behind, which the cut then takes. */
-    private void cutPower() throws IOException {
-        brokers.kill(brokers.ids());
-        for (SmallDisk disk : disks) {
-            disk.cutPower();
-        }
-        disks.forEach(SmallDisk::repair);
-        for (int id : brokers.ids()) {
-            // The machine has not booted again, so the directory is given another boot than this one.
-            Files.writeString(brokers.logDirectory(id).resolve("boot-id"), UUID.randomUUID() + "\n");
         }
     }
 

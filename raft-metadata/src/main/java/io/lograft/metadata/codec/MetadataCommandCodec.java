@@ -292,6 +292,7 @@ public final class MetadataCommandCodec {
                 .setLeaderEpoch(proposal.leaderEpoch())
                 .setPartitionEpoch(proposal.partitionEpoch())
                 .addAllMembers(storedRefs(proposal.members()))
+                .setCommitMode(MetadataFieldCodec.commitMode(proposal.commitMode()))
                 .build();
     }
 
@@ -302,7 +303,8 @@ public final class MetadataCommandCodec {
                 brokerRef(stored.getLeader()),
                 stored.getLeaderEpoch(),
                 stored.getPartitionEpoch(),
-                brokerRefs(stored.getMembersList()));
+                brokerRefs(stored.getMembersList()),
+                MetadataFieldCodec.commitMode(stored.getCommitMode()));
     }
 
     private static Optional<TopicId> optionalTopicId(ByteString bytes) {

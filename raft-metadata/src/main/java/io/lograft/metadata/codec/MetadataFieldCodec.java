@@ -135,6 +135,7 @@ final class MetadataFieldCodec {
         return switch (mode) {
             case COMMIT -> StoredFlushMode.STORED_FLUSH_MODE_COMMIT;
             case OS -> StoredFlushMode.STORED_FLUSH_MODE_OS;
+            case QUORUM -> StoredFlushMode.STORED_FLUSH_MODE_QUORUM;
         };
     }
 
@@ -142,9 +143,19 @@ final class MetadataFieldCodec {
         return switch (mode) {
             case STORED_FLUSH_MODE_COMMIT -> FlushMode.COMMIT;
             case STORED_FLUSH_MODE_OS -> FlushMode.OS;
+            case STORED_FLUSH_MODE_QUORUM -> FlushMode.QUORUM;
             case STORED_FLUSH_MODE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new UnknownMetadataFormatException("flush mode " + mode + " is not known to this version");
         };
+    }
+
+    /** A partition's commit mode is left out if it is COMMIT, so that earlier versions can read the message. */
+    static StoredFlushMode commitMode(FlushMode mode) {
+        return mode == FlushMode.COMMIT ? StoredFlushMode.STORED_FLUSH_MODE_UNSPECIFIED : flushMode(mode);
+    }
+
+    static FlushMode commitMode(StoredFlushMode mode) {
+        return mode == StoredFlushMode.STORED_FLUSH_MODE_UNSPECIFIED ? FlushMode.COMMIT : flushMode(mode);
     }
 
     static LossCause cause(LostReplica.Cause cause) {

@@ -233,7 +233,8 @@ public final class MetadataRecordCodec {
                 .setLeaderEpoch(partition.leaderEpoch())
                 .setPartitionEpoch(partition.partitionEpoch())
                 .setLastUncleanEpoch(partition.lastUncleanEpoch())
-                .setIsPinned(partition.isPinned());
+                .setIsPinned(partition.isPinned())
+                .setCommitMode(MetadataFieldCodec.commitMode(partition.commitMode()));
         for (ReplicaAssignment replica : partition.replicas()) {
             stored.addReplicasBuilder()
                     .setBrokerId(replica.broker().value())
@@ -270,7 +271,8 @@ public final class MetadataRecordCodec {
                 stored.hasReassignment()
                         ? Optional.of(ReassignmentCodec.fromProto(stored.getReassignment()))
                         : Optional.empty(),
-                stored.getIsPinned());
+                stored.getIsPinned(),
+                MetadataFieldCodec.commitMode(stored.getCommitMode()));
     }
 
     private static ReplicaAssignment replica(StoredRecord.Replica stored) {

@@ -86,6 +86,8 @@ public enum Feature {
     /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
     TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
     PROBE_TOPICS(8, "`cluster health --probe`"),
+    /** Includes the commit mode of partitions, which {@code flush.mode=os} uses too. */
+    QUORUM_FLUSH(8, "`flush.mode=quorum`, electing the longest log with `flush.mode=os` in any order of return"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

@@ -1,5 +1,6 @@
 package io.lograft.metadata.command;
 
+import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.util.List;
 
@@ -11,10 +12,18 @@ import java.util.List;
  * @param partitionEpoch the partition epoch that the proposal is based on; it is stale if the partition has another one
  * @param members the proposed ISR including the leader, with the broker epochs that the leader saw. A leader withdraws
  *     an earlier proposal by proposing the current ISR
+ * @param commitMode the partition's next commit mode. If it is a new one, the leader has made sure that every member
+ *     holds all committed records as that mode demands
  */
 public record IsrProposal(
-        PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {
+        PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members, FlushMode commitMode) {
     public IsrProposal {
         members = List.copyOf(members);
+    }
+
+    /** Creates a proposal for a partition whose members fsync every record before it is committed. */
+    public IsrProposal(
+            PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {
+        this(partition, leader, leaderEpoch, partitionEpoch, members, FlushMode.COMMIT);
     }
 }

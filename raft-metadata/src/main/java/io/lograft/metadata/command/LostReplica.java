@@ -16,7 +16,7 @@ public record LostReplica(PartitionId partition, Cause cause, int lastRecordEpoc
         /** Missing, damaged, or an old copy of the disk: acknowledged and flushed records may be gone. */
         DISK,
         /**
-         * Only an unflushed tail written under {@code flush.mode=os} may be gone, because the machine may have stopped
+         * Only an unflushed tail written under {@code flush.mode=os} or {@code quorum} may be gone, because the machine may have stopped
          * uncleanly.
          */
         UNFLUSHED_TAIL

@@ -230,13 +230,16 @@ public sealed interface MetadataRecord {
      *
      * @param isr the in-sync set; empty only where all its members were lost
      * @param eligible outside the in-sync set, but known to hold every committed record
-     * @param lostMembers see {@link LostMember}; empty while there is a leader
+     * @param lostMembers see {@link LostMember}
      * @param leader broker id, {@link #NO_LEADER} for none
      * @param leaderEpoch rises with every start of a leadership; -1 before the first
      * @param partitionEpoch rises with every change
      * @param lastUncleanEpoch the last leader epoch whose leader was chosen outside both sets, -1 for none
      * @param reassignment empty where the replicas stay as they are
      * @param isPinned an operator chose its replicas, so the controller moves them only to heal or to decommission
+     * @param commitMode the flush mode under which the replicas may hold committed records now. Only the leader changes
+     *     it, so it follows the topic's {@code flush.mode} with a delay. It is QUORUM only from when all replicas are in
+     *     sync until the leader has confirmed a smaller ISR. It stays COMMIT before metadata version 8
      */
     record PartitionRecord(
             PartitionId id,
@@ -249,7 +252,8 @@ public sealed interface MetadataRecord {
             int partitionEpoch,
             int lastUncleanEpoch,
             Optional<Reassignment> reassignment,
-            boolean isPinned)
+            boolean isPinned,
+            FlushMode commitMode)
             implements MetadataRecord {
         /** The leader id of a partition without a leader. */
         public static final int NO_LEADER = -1;
@@ -261,7 +265,7 @@ public sealed interface MetadataRecord {
             lostMembers = List.copyOf(lostMembers);
         }
 
-        /** A partition that is not pinned. */
+        /** A partition that is not pinned, and has the commit mode COMMIT. */
         public PartitionRecord(
                 PartitionId id,
                 List<ReplicaAssignment> replicas,
@@ -284,7 +288,8 @@ public sealed interface MetadataRecord {
                     partitionEpoch,
                     lastUncleanEpoch,
                     reassignment,
-                    false);
+                    false,
+                    FlushMode.COMMIT);
         }
 
         public PartitionRecord pinned() {
@@ -299,7 +304,8 @@ public sealed interface MetadataRecord {
                     partitionEpoch,
                     lastUncleanEpoch,
                     reassignment,
-                    true);
+                    true,
+                    commitMode);
         }
 
         @Override

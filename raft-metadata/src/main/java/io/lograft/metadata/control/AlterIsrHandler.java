@@ -47,7 +47,7 @@ final class AlterIsrHandler {
             return refusal.get();
         }
         PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
-        draft.changeIsr(proposal.members().stream().map(BrokerRef::id).toList());
+        draft.acceptProposal(proposal.members().stream().map(BrokerRef::id).toList(), proposal.commitMode());
         // A draining broker that had to stay can go now, if another is in sync.
         choice.reconcile(topic, draft);
         return changes.put(proposal.partition(), draft.buildWithNewEpoch());

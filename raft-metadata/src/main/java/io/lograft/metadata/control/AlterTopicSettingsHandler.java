@@ -53,7 +53,9 @@ final class AlterTopicSettingsHandler {
         records.add(altered.toRecord());
         records.addAll(RemoteLogMetadataCommandHandler.fencingRecords(image, topic, altered));
         for (PartitionImage partition : topic.partitions()) {
-            if (altered.effectiveMinIsr(partition) != topic.effectiveMinIsr(partition)) {
+            // A proposal of the commit mode QUORUM must not be accepted after the leader has counted page caches.
+            boolean endsQuorum = topic.flushMode() == FlushMode.QUORUM && altered.flushMode() != FlushMode.QUORUM;
+            if (endsQuorum || altered.effectiveMinIsr(partition) != topic.effectiveMinIsr(partition)) {
                 records.add(underNewMinimum(altered, partition).toRecord(topic.id()));
             }
         }

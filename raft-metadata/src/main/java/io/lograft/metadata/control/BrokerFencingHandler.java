@@ -173,19 +173,21 @@ final class BrokerFencingHandler {
 
     private static void markLost(TopicImage topic, PartitionChangeBuilder draft, BrokerImage broker, LostReplica lost) {
         // A topic that flushes before it acknowledges has no tails to lose: whatever is missing is a disk's fault.
-        LostReplica.Cause cause = topic.flushMode() == FlushMode.OS ? lost.cause() : LostReplica.Cause.DISK;
+        boolean hasTails = topic.flushMode() == FlushMode.OS || draft.commitMode() == FlushMode.QUORUM;
+        LostReplica.Cause cause = hasTails ? lost.cause() : LostReplica.Cause.DISK;
         draft.markLost(broker.id(), lost, cause);
         moveIfGone(draft, broker);
     }
 
     /**
      * Gives a replica another directory if its own was permanently removed. Otherwise it could refill but never rejoin
-     * the ISR. An in-sync or eligible replica is skipped, because its broker must first report it as lost.
+     * the ISR. A replica that counts in elections is skipped, because its broker must first report it as lost.
      */
     private static void leaveGoneDirectory(PartitionChangeBuilder draft, BrokerImage broker) {
         if (!broker.isLive()
                 || draft.isr().contains(broker.id())
-                || draft.eligible().contains(broker.id())) {
+                || draft.eligible().contains(broker.id())
+                || (draft.commitMode() != FlushMode.COMMIT && draft.build().isDoubtful(broker.id()))) {
             return;
         }
         moveIfGone(draft, broker);

@@ -91,7 +91,8 @@ final class HealthVerdictEnforcer {
                 hasOldPartitionEpoch ? corrected.partitionEpoch() : decided.partitionEpoch(),
                 corrected.lastUncleanEpoch(),
                 corrected.reassignment(),
-                corrected.isPinned());
+                corrected.isPinned(),
+                corrected.commitMode());
     }
 
     private static Stream<PartitionId> changedPartitions(MetadataCommandResult decision) {

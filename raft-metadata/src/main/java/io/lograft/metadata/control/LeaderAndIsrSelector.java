@@ -1,7 +1,6 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.LostMember;
-import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
@@ -23,6 +22,8 @@ import java.util.stream.Stream;
  * an ISR member is live            the ISR shrinks to its live members; the leader stays if it is among them,
  *                                  and otherwise the first in assignment order leads
  * an eligible replica is live      the first in assignment order leads, alone in the ISR
+ * two doubtful replicas are live,  the one with the longest log leads, alone in the ISR
+ * and the commit mode is QUORUM
  * ISR and eligible set are empty   see below
  * otherwise                        no leader; the ISR is unchanged, because all its members have every
  *                                  committed record, and the first to return leads
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
  *
  * <p>The first two rows leave out replicas whose broker is draining (being taken out of service) or whose disk is full,
  * unless no other is left.
+ *
+ * <p>A doubtful replica was in sync or eligible until it lost power. With the commit mode QUORUM, at most one replica
+ * had not fsynced a committed record. So at most one of two doubtful replicas lacks any, and its log is the shorter.
  *
  * <p>The ISR and the eligible set can both be empty because each former member may have lost records that
  * {@code flush.mode=os} had not flushed. The partition then waits until all these replicas are live, and elects the one
@@ -77,10 +81,11 @@ final class LeaderAndIsrSelector {
             }
             return;
         }
-        List<BrokerId> eligible = members(draft, draft.eligible());
-        if (!eligible.isEmpty()) {
-            draft.changeIsr(List.of(eligible.get(0)));
-            draft.electLeader(eligible.get(0));
+        Optional<BrokerId> complete =
+                members(draft, draft.eligible()).stream().findFirst().or(() -> completeDoubtfulReplica(draft));
+        if (complete.isPresent()) {
+            draft.changeIsr(List.of(complete.get()));
+            draft.electLeader(complete.get());
             return;
         }
         draft.clearLeader();
@@ -106,8 +111,8 @@ final class LeaderAndIsrSelector {
                         .map(ReplicaAssignment::broker)
                         .findFirst()
                 : Optional.empty();
-        // The partition stays as it is until a target replica can lead.
-        if (!dropsReplica || leader.isPresent()) {
+        // The partition stays as it is until a target replica can lead, and the target has fsynced what is committed.
+        if (!dropsReplica || (leader.isPresent() && draft.commitMode() != FlushMode.QUORUM)) {
             draft.assign(next, Optional.empty(), leader);
         }
     }
@@ -135,8 +140,7 @@ final class LeaderAndIsrSelector {
         List<BrokerId> live = members(
                 draft, draft.replicas().stream().map(ReplicaAssignment::broker).toList());
         List<LostMember> reported = draft.lostMembers().stream()
-                .filter(member ->
-                        draft.replica(member.broker()).filter(this::isLive).isPresent())
+                .filter(member -> isLive(draft, member))
                 .toList();
         return withLongestLog(reported)
                 .map(LostMember::broker)
@@ -169,17 +173,30 @@ final class LeaderAndIsrSelector {
                 .isPresent();
     }
 
+    private Optional<BrokerId> completeDoubtfulReplica(PartitionChangeBuilder draft) {
+        List<LostMember> doubtful = draft.lostMembers().stream()
+                .filter(member -> member.isDoubtful() && isLive(draft, member))
+                .toList();
+        return draft.commitMode() == FlushMode.QUORUM && doubtful.size() >= 2
+                ? withLongestLog(doubtful).map(LostMember::broker)
+                : Optional.empty();
+    }
+
+    private boolean isLive(PartitionChangeBuilder draft, LostMember member) {
+        return draft.replica(member.broker()).filter(this::isLive).isPresent();
+    }
+
     private Optional<BrokerId> afterPowerLoss(TopicImage topic, PartitionChangeBuilder draft) {
         List<LostMember> lost = draft.lostMembers();
         if (topic.flushMode() != FlushMode.OS
+                || draft.commitMode() == FlushMode.QUORUM
                 || lost.isEmpty()
                 || !draft.isr().isEmpty()
                 || !draft.eligible().isEmpty()) {
             return Optional.empty();
         }
         for (LostMember member : lost) {
-            boolean back = draft.replica(member.broker()).filter(this::isLive).isPresent();
-            if (!back || member.cause() != LostReplica.Cause.UNFLUSHED_TAIL) {
+            if (!isLive(draft, member) || !member.isDoubtful()) {
                 return Optional.empty();
             }
         }

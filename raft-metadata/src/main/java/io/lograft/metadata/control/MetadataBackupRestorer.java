@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
@@ -163,6 +164,7 @@ public final class MetadataBackupRestorer {
                 Math.max(partition.partitionEpoch() + 1, epoch),
                 partition.lastUncleanEpoch(),
                 partition.reassignment(),
-                partition.isPinned());
+                partition.isPinned(),
+                FlushMode.COMMIT);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
@@ -25,6 +26,10 @@ import java.util.stream.Collectors;
  * <p>It maintains the invariants of every change. Broker lists are in assignment order. Replicas that leave the ISR
  * become eligible leader replicas if the ISR ends up below its minimum. An election bumps the leader epoch, and any
  * change bumps the partition epoch.
+ *
+ * <p>Unless the commit mode is COMMIT, a replica that leaves may be the only one that has fsynced a committed record.
+ * So it stays eligible, or doubtful after a power cut, until the leader {@linkplain #acceptProposal confirms} the smaller
+ * ISR. The leader commits nothing before that.
  */
 final class PartitionChangeBuilder {
     private final TopicImage topic;
@@ -42,6 +47,7 @@ final class PartitionChangeBuilder {
     private int leaderEpoch;
     private int lastUncleanEpoch;
     private boolean isPinned;
+    private FlushMode commitMode;
 
     PartitionChangeBuilder(TopicImage topic, PartitionImage before) {
         this.topic = topic;
@@ -58,6 +64,7 @@ final class PartitionChangeBuilder {
         this.leaderEpoch = before.leaderEpoch();
         this.lastUncleanEpoch = before.lastUncleanEpoch();
         this.isPinned = before.isPinned();
+        this.commitMode = before.commitMode();
     }
 
     List<ReplicaAssignment> replicas() {
@@ -87,6 +94,10 @@ final class PartitionChangeBuilder {
         return lostMembers;
     }
 
+    FlushMode commitMode() {
+        return commitMode;
+    }
+
     boolean hasLeader() {
         return leader != PartitionRecord.NO_LEADER;
     }
@@ -103,13 +114,36 @@ final class PartitionChangeBuilder {
     void changeIsr(Collection<BrokerId> members) {
         Set<BrokerId> next = new TreeSet<>(members);
         Set<BrokerId> outside = new TreeSet<>();
-        if (next.size() < minimum) {
+        if (next.size() < minimum || keepsFormerMembers()) {
             outside.addAll(completeReplicas);
             outside.removeAll(next);
+        }
+        if (keepsFormerMembers()) {
+            lostMembers = lostMembers.stream()
+                    .filter(member -> !next.contains(member.broker()))
+                    .toList();
         }
         completeReplicas.addAll(next);
         isr = inAssignmentOrder(next);
         eligible = inAssignmentOrder(outside);
+    }
+
+    /**
+     * Takes the leader's ISR and commit mode. An ISR that may commit in that mode confirms that the former members are
+     * no longer needed. Any other ISR leaves them and the mode as they are.
+     */
+    void acceptProposal(Collection<BrokerId> members, FlushMode mode) {
+        boolean mayCommit = members.size() >= (mode == FlushMode.QUORUM ? replicas.size() : minimum);
+        if (mayCommit && (keepsFormerMembers() || mode != FlushMode.COMMIT)) {
+            completeReplicas.retainAll(members);
+            lostMembers = List.of();
+            commitMode = mode;
+        }
+        changeIsr(members);
+    }
+
+    private boolean keepsFormerMembers() {
+        return commitMode != FlushMode.COMMIT;
     }
 
     /**
@@ -151,13 +185,23 @@ final class PartitionChangeBuilder {
         }
         leader = newLeader.value();
         leaderEpoch = before.leaderEpoch() + 1;
-        lostMembers = List.of();
+        lostMembers = lostMembers.stream().filter(this::isKeptWithLeader).toList();
+    }
+
+    private boolean isKeptWithLeader(LostMember member) {
+        return keepsFormerMembers() && member.isDoubtful();
     }
 
     /** Elects a leader that is neither in sync nor eligible. Committed records may be lost. */
     void electUncleanLeader(BrokerId newLeader) {
         isr = List.of(newLeader);
         eligible = List.of();
+        lostMembers = List.of();
+        if (keepsFormerMembers()) {
+            // The new leader has fsynced all that is committed now, and no other replica is known to have it.
+            completeReplicas.clear();
+            commitMode = FlushMode.COMMIT;
+        }
         electLeader(newLeader);
         lastUncleanEpoch = leaderEpoch;
     }
@@ -172,8 +216,8 @@ final class PartitionChangeBuilder {
     }
 
     /**
-     * Removes a replica that may have lost records from the ISR and the eligible set. While there is no leader, it is
-     * kept as a lost member, in case both sets become empty. A recorded disk loss is never downgraded by a later
+     * Removes a replica that may have lost records from the ISR and the eligible set. It is kept as a lost
+     * member, in case both sets become empty. A recorded disk loss is never downgraded by a later
      * report.
      */
     void markLost(BrokerId broker, LostReplica lost, LostReplica.Cause cause) {
@@ -187,13 +231,16 @@ final class PartitionChangeBuilder {
         if (isLedBy(broker)) {
             clearLeader();
         }
-        if (!hasLeader() && (wasMember || former.isPresent())) {
+        if (wasMember || former.isPresent()) {
             LostReplica.Cause worst = former.map(LostMember::cause)
                     .filter(known -> known == LostReplica.Cause.DISK)
                     .orElse(cause);
             List<LostMember> members = new ArrayList<>(lostMembers);
             former.ifPresent(members::remove);
-            members.add(new LostMember(broker, worst, lost.lastRecordEpoch(), lost.logEndOffset()));
+            LostMember reported = new LostMember(broker, worst, lost.lastRecordEpoch(), lost.logEndOffset());
+            if (!hasLeader() || isKeptWithLeader(reported)) {
+                members.add(reported);
+            }
             members.sort((left, right) -> left.broker().compareTo(right.broker()));
             lostMembers = List.copyOf(members);
         }
@@ -230,7 +277,8 @@ final class PartitionChangeBuilder {
                 partitionEpoch,
                 lastUncleanEpoch,
                 reassignment,
-                isPinned);
+                isPinned,
+                commitMode);
     }
 
     private List<BrokerId> inAssignmentOrder(Set<BrokerId> members) {

@@ -68,6 +68,11 @@ public final class TopicNameAndConfigValidator {
     /** Returns a refusal if the value is not allowed. {@code name} identifies the setting in the message. */
     static Optional<MetadataCommandReply> checkValue(
             String name, Setting<?> setting, String value, int metadataVersion) {
+        if (setting.equals(TopicSettingTable.FLUSH_MODE)
+                && value.equalsIgnoreCase(FlushMode.QUORUM.name())
+                && !Feature.QUORUM_FLUSH.isSupportedAt(metadataVersion)) {
+            return Optional.of(tooNew(name + "=" + value, Feature.QUORUM_FLUSH.version(), metadataVersion));
+        }
         return setting.allows(value)
                 ? checkVersion(
                         name + "=" + abbreviate(value), setting.values().needsKafkaParity(value), metadataVersion)

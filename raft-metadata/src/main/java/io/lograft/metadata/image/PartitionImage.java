@@ -1,5 +1,6 @@
 package io.lograft.metadata.image;
 
+import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.Reassignment;
@@ -25,9 +26,10 @@ public record PartitionImage(
         int partitionEpoch,
         int lastUncleanEpoch,
         Optional<Reassignment> reassignment,
-        boolean isPinned) {
+        boolean isPinned,
+        FlushMode commitMode) {
 
-    /** A partition that is not pinned. */
+    /** A partition that is not pinned, and has the commit mode COMMIT. */
     public PartitionImage(
             int partition,
             List<ReplicaAssignment> replicas,
@@ -50,7 +52,8 @@ public record PartitionImage(
                 partitionEpoch,
                 lastUncleanEpoch,
                 reassignment,
-                false);
+                false,
+                FlushMode.COMMIT);
     }
 
     static PartitionImage of(PartitionRecord record) {
@@ -65,7 +68,8 @@ public record PartitionImage(
                 record.partitionEpoch(),
                 record.lastUncleanEpoch(),
                 record.reassignment(),
-                record.isPinned());
+                record.isPinned(),
+                record.commitMode());
     }
 
     public PartitionRecord toRecord(TopicId topic) {
@@ -80,7 +84,8 @@ public record PartitionImage(
                 partitionEpoch,
                 lastUncleanEpoch,
                 reassignment,
-                isPinned);
+                isPinned,
+                commitMode);
     }
 
     public boolean hasLeader() {
@@ -89,6 +94,19 @@ public record PartitionImage(
 
     public boolean isLedBy(BrokerId broker) {
         return leader == broker.value();
+    }
+
+    /** Returns true if the replica has reported that it may have lost records, but only ones that it had not fsynced. */
+    public boolean isDoubtful(BrokerId broker) {
+        return lostMembers.stream().anyMatch(member -> member.broker().equals(broker) && member.isDoubtful());
+    }
+
+    /**
+     * Returns true if an election relies on the replica's log, because it is in sync, eligible or doubtful. Its broker
+     * must report any loss of that log.
+     */
+    public boolean countsInElections(BrokerId broker) {
+        return isr.contains(broker) || eligible.contains(broker) || isDoubtful(broker);
     }
 
     /**

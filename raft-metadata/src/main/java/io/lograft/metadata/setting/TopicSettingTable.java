@@ -43,11 +43,12 @@ public final class TopicSettingTable {
                     "A write with acks=all succeeds only while this many replicas are in sync, or all replicas if the"
                             + " topic has fewer. A topic gets the broker's value when it is created.");
 
-    public static final Setting<String> FLUSH_MODE = ROWS.broker("flush.mode", oneOf("commit", "os"))
+    public static final Setting<String> FLUSH_MODE = ROWS.broker("flush.mode", oneOf("commit", "quorum", "os"))
             .sameTopicKey()
             .byDefault("commit")
-            .described("With commit, an acknowledged record is on the disk of every in-sync replica. With os, it is in"
-                    + " their page caches. A topic gets the broker's value when it is created.");
+            .described("With commit, an acknowledged record is on the disk of every in-sync replica. With quorum, one of three or more replicas"
+                    + " may have it only in its page cache, so that no write waits for the slowest disk. With os, all"
+                    + " of them may. A topic gets the broker's value when it is created.");
 
     private TopicSettingTable() {}
 }

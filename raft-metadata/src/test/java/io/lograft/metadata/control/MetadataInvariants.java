@@ -76,12 +76,16 @@ public final class MetadataInvariants {
             boolean isDue = partition.hasLeader() && partition.isr().containsAll(change.target());
             assertThat(isDue).as(what).isEqualTo(isDue && isAwaited(image, partition, change));
         });
-        if (!partition.eligible().isEmpty()) {
+        boolean keepsFormerMembers = partition.commitMode() != FlushMode.COMMIT;
+        if (!partition.eligible().isEmpty() && !keepsFormerMembers) {
             assertThat(partition.isr().size()).as(what).isLessThan(topic.effectiveMinIsr(partition));
         }
         if (partition.hasLeader()) {
             assertThat(partition.isr()).as(what).contains(new BrokerId(partition.leader()));
-            assertThat(partition.lostMembers()).as(what).isEmpty();
+            assertThat(partition.lostMembers())
+                    .as(what)
+                    .allMatch(member -> keepsFormerMembers && member.isDoubtful())
+                    .noneMatch(member -> partition.isr().contains(member.broker()));
             for (BrokerId member : partition.isr()) {
                 assertThat(isLive(image, partition.replica(member).orElseThrow()))
                         .as(what)
@@ -96,14 +100,14 @@ public final class MetadataInvariants {
         }
     }
 
-    /** Nobody of the target may lead yet, though somebody has to as the leader is to be dropped. */
+    /** No replica is dropped while none of the target may lead, or while the target may lack an fsync. */
     private static boolean isAwaited(ClusterImage image, PartitionImage partition, Reassignment change) {
         return change.target().size() < partition.replicas().size()
-                && change.target().stream()
+                && (partition.commitMode() == FlushMode.QUORUM || change.target().stream()
                         .map(broker -> partition.replica(broker).orElseThrow())
                         .noneMatch(replica -> image.broker(replica.broker())
                                 .filter(broker -> broker.isAvailable(replica.directory()))
-                                .isPresent());
+                                .isPresent()));
     }
 
     private void checkLeader(Supplier<String> what, ClusterImage image, PartitionId id, PartitionImage partition) {
@@ -145,6 +149,7 @@ public final class MetadataInvariants {
         boolean isSafe = !after.hasLeader()
                 || before.isr().contains(new BrokerId(after.leader()))
                 || before.eligible().contains(new BrokerId(after.leader()))
+                || (before.commitMode() == FlushMode.QUORUM && before.isDoubtful(new BrokerId(after.leader())))
                 || joining.contains(new BrokerId(after.leader()));
         if (after.isUnclean() && after.leaderEpoch() != before.leaderEpoch()) {
             assertThat(before.hasLeader()).as(what).isFalse();
@@ -183,6 +188,9 @@ public final class MetadataInvariants {
             assertThat(!after.hasLeader() || after.leaderEpoch() > before.leaderEpoch())
                     .as(what)
                     .isTrue();
+            if (after.commitMode() == FlushMode.QUORUM) {
+                assertThat(after.replicas()).as(what).hasSizeGreaterThanOrEqualTo(before.formerReplicaCount());
+            }
             boolean isCounted = !before.isr().isEmpty();
             assertThat(isCounted && after.isr().isEmpty()).as(what).isFalse();
         }

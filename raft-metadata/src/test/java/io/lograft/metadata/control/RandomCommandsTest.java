@@ -282,7 +282,7 @@ final class RandomCommandsTest {
         return switch (random.nextInt(3)) {
             case 0 -> Map.of("retention.ms", Integer.toString(random.nextInt(1_000)));
             case 1 -> Map.of("min.insync.replicas", Integer.toString(1 + random.nextInt(4)));
-            default -> Map.of("flush.mode", random.nextBoolean() ? "os" : "commit", "segment.ms", "5");
+            default -> Map.of("flush.mode", List.of("os", "commit", "quorum").get(random.nextInt(3)), "segment.ms", "5");
         };
     }
 
@@ -454,7 +454,8 @@ final class RandomCommandsTest {
                 new BrokerRef(leader, image.brokers().get(leader).epoch() - (wrong == 1 ? 1 : 0)),
                 partition.leaderEpoch() - (wrong == 2 ? 1 : 0),
                 partition.partitionEpoch() - (wrong == 3 ? 1 : 0),
-                members));
+                members,
+                random.nextBoolean() ? topic.flushMode() : FlushMode.COMMIT));
     }
 
     private static AccessEntry entry(Random random) {

@@ -1,5 +1,7 @@
 package io.lograft.broker.cluster;
 
+import io.lograft.broker.replica.CommitModes;
+import io.lograft.model.FlushMode;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.DeletionHold;
@@ -58,9 +60,10 @@ final class DesiredReplicaStateFactory {
                 partition.partitionEpoch(),
                 members,
                 topic.effectiveMinIsr(partition),
-                topic.flushMode(),
+                flushModeOfLog(topic, partition),
                 partition.lastUncleanEpoch(),
-                topic.growth().renamedEpochOf(partition.partition()));
+                topic.growth().renamedEpochOf(partition.partition()),
+                new CommitModes(partition.commitMode(), wantedCommitMode(image, topic, partition)));
         SortedMap<String, String> settings = DynamicSettings.effective(image, topic, self);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)
                 ? RestoreHoldConfig.of(settings, topic.growth().resumedMs())
@@ -99,6 +102,26 @@ final class DesiredReplicaStateFactory {
                         image.remote().log(new PartitionId(topic.id(), partition.partition())),
                         restoreHold),
                 topic.growth().gapsOf(partition.partition()));
+    }
+
+    /** Page caches may count only once the controller no longer relies on the fsyncs of the commit mode QUORUM. */
+    private static FlushMode flushModeOfLog(TopicImage topic, PartitionImage partition) {
+        return topic.flushMode() == FlushMode.OS && partition.commitMode() != FlushMode.QUORUM
+                ? FlushMode.OS
+                : FlushMode.COMMIT;
+    }
+
+    /** A commit may do without one fsync if at least two remain, and the minimum. A reassignment needs them all. */
+    private static FlushMode wantedCommitMode(ClusterImage image, TopicImage topic, PartitionImage partition) {
+        int others = partition.replicas().size() - 1;
+        boolean isPossible = switch (topic.flushMode()) {
+            case COMMIT -> true;
+            case OS -> others > 0;
+            case QUORUM ->
+                others >= Math.max(2, topic.effectiveMinIsr(partition))
+                        && partition.reassignment().isEmpty();
+        };
+        return isPossible && image.supports(Feature.QUORUM_FLUSH) ? topic.flushMode() : FlushMode.COMMIT;
     }
 
     private static LogConfig withMirrorHold(
@@ -144,7 +167,8 @@ final class DesiredReplicaStateFactory {
                 partition.isr().contains(id),
                 partition.eligible().contains(id),
                 broker.map(own -> own.isAvailable(replica.directory())).orElse(false)
-                        && new SickReplicaPolicy(image, partition).mayBeInSync(id, minimum));
+                        && new SickReplicaPolicy(image, partition).mayBeInSync(id, minimum),
+                partition.isDoubtful(id));
     }
 
     /** Applies a topic's overrides to the broker's log settings. The quorum has already validated the values. */

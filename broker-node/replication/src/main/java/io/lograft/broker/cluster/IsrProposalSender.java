@@ -33,9 +33,10 @@ public final class IsrProposalSender implements ReplicaControllerPort {
                 .map(member -> new BrokerRef(member.id(), member.brokerEpoch()))
                 .toList();
         LOG.info(
-                "{}: proposing the ISR {} (leader epoch {}, partition epoch {})",
+                "{}: proposing the ISR {} (commit mode {}, leader epoch {}, partition epoch {})",
                 name(partition),
                 members,
+                proposal.commitMode(),
                 proposal.leaderEpoch(),
                 proposal.partitionEpoch());
         boolean isSent = session.proposeIsr(List.of(new IsrProposal(
@@ -43,7 +44,8 @@ public final class IsrProposalSender implements ReplicaControllerPort {
                 new BrokerRef(self, session.brokerEpoch()),
                 proposal.leaderEpoch(),
                 proposal.partitionEpoch(),
-                members)));
+                members,
+                proposal.commitMode())));
         if (!isSent) {
             LOG.info("{}: the proposal waits for a controller", name(partition));
         }

@@ -113,12 +113,12 @@ public final class LostReplicaFinder {
                 .isPresent();
     }
 
-    /** Returns the replicas found damaged since startup that are still in sync or eligible. */
+    /** Returns the replicas found damaged since startup that still count in elections. */
     public static List<LostReplica> ofDamaged(ClusterImage image, BrokerId self, Set<PartitionId> damaged) {
         List<LostReplica> lost = new ArrayList<>();
         for (PartitionId id : damaged) {
             image.hostedPartition(id)
-                    .filter(partition -> isInSyncOrEligible(partition, self))
+                    .filter(partition -> partition.countsInElections(self))
                     .ifPresent(partition -> lost.add(new LostReplica(id, LostReplica.Cause.DISK, -1, 0)));
         }
         return lost;
@@ -137,7 +137,7 @@ public final class LostReplicaFinder {
                 // The next leader is chosen from the loss reports, so an outdated report must be replaced.
                 boolean hasReported = partition.lostMembers().stream()
                         .anyMatch(member -> member.broker().equals(self));
-                if (hasReported || isInSyncOrEligible(partition, self)) {
+                if (hasReported || partition.countsInElections(self)) {
                     PartitionId id = new PartitionId(topic.id(), partition.partition());
                     DirectoryId named = partition
                             .replica(self)
@@ -186,14 +186,11 @@ public final class LostReplicaFinder {
         if (isOldCopy || candidates.get(0).damaged().contains(id)) {
             return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
         }
-        boolean lacksTail = log.mode() == FlushMode.OS && !found.tailsAreSafe();
-        return lacksTail
+        boolean hadTail = log.mode() == FlushMode.OS
+                || image.hostedPartition(id).orElseThrow().commitMode() == FlushMode.QUORUM;
+        return hadTail && !found.tailsAreSafe()
                 ? Optional.of(
                         new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, log.lastEpoch(), log.logEndOffset()))
                 : Optional.empty();
-    }
-
-    private static boolean isInSyncOrEligible(PartitionImage partition, BrokerId self) {
-        return partition.isr().contains(self) || partition.eligible().contains(self);
     }
 }

@@ -176,12 +176,12 @@ final class FollowerProgress {
         return acknowledged.recordedLogStart();
     }
 
-    boolean isHolding(long offset) {
-        return acknowledged.logEndOffset() >= offset;
+    long logEndOffset() {
+        return acknowledged.logEndOffset();
     }
 
-    boolean isFlushedTo(long offset) {
-        return acknowledged.flushedOffset() >= offset;
+    long flushedOffset() {
+        return acknowledged.flushedOffset();
     }
 
     boolean servesReaders() {

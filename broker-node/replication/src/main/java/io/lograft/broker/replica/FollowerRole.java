@@ -38,6 +38,7 @@ final class FollowerRole {
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
     private final FollowerReadLease lease;
+    private final LateFlushTimer lateFlush = new LateFlushTimer();
     private final Map<ReplicationStreamKind, Long> streams = new EnumMap<>(ReplicationStreamKind.class);
 
     private PartitionLeaderAndIsr configuration;
@@ -389,8 +390,9 @@ final class FollowerRole {
             backoffMs = settings.followRetryMs();
         }
         updateHighWatermark(effects);
-        if (Math.min(leaderLogStart, highWatermark.offset()) > log.logStartOffset()) {
-            effects.add(new ReplicaEffect.AdvanceLogStart(Math.min(leaderLogStart, highWatermark.offset())));
+        long logStart = Math.min(leaderLogStart, highWatermark.logStartMax(log));
+        if (logStart > log.logStartOffset()) {
+            effects.add(new ReplicaEffect.AdvanceLogStart(logStart));
         }
         if (kind == ReplicationStreamKind.CATCH_UP
                 && isNearlyCaughtUp
@@ -398,7 +400,7 @@ final class FollowerRole {
             follow(nowMs, effects);
             return;
         }
-        acknowledge(effects);
+        acknowledge(nowMs, effects);
     }
 
     /** Sets the high watermark to the leader's, limited to the local log end. Below that, both logs are identical. */
@@ -411,14 +413,16 @@ final class FollowerRole {
         highWatermark.publish(effects);
     }
 
-    private void acknowledge(List<ReplicaEffect> effects) {
+    private void acknowledge(long nowMs, List<ReplicaEffect> effects) {
         long endOffset = log.logEndOffset();
         long flushedOffset = log.flushedOffset();
         boolean osMode = log.flushMode() == FlushMode.OS && configuration.flushMode() == FlushMode.OS;
         long recordedLogStart = log.recordedLogStartOffset();
         FollowerReadState readers = readers();
+        lateFlush.update(endOffset, flushedOffset, nowMs);
         // Unless the page cache counts, an append is worth a message only once it is flushed.
         boolean hasChanged = (osMode && endOffset != ackedEndOffset)
+                || nowMs >= unflushedAckDueMs()
                 || flushedOffset != ackedFlushedOffset
                 || osMode != ackedOsMode
                 || recordedLogStart != ackedLogStart
@@ -444,7 +448,19 @@ final class FollowerRole {
                 readers));
     }
 
+    /**
+     * Returns when the leader must hear of records that are not flushed, or Long.MAX_VALUE for never. Such
+     * acknowledgements open the leader's window, until the lag of the flushed offset takes this replica out of the ISR.
+     */
+    private long unflushedAckDueMs() {
+        boolean isUseful = state == State.ACTIVE
+                && isInSync
+                && configuration.commitModes().isSteadyQuorum()
+                && log.logEndOffset() != ackedEndOffset;
+        return isUseful ? lateFlush.lateAtMs() : Long.MAX_VALUE;
+    }
+
     long nextDeadlineMs() {
-        return Math.min(deadlineMs, lease.deadlineMs());
+        return Math.min(Math.min(deadlineMs, lease.deadlineMs()), unflushedAckDueMs());
     }
 }

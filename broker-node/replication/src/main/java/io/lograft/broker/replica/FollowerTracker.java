@@ -127,6 +127,21 @@ final class FollowerTracker {
         return least;
     }
 
+    /** Returns the offset below which every replica has all records, and all replicas but one have flushed them. */
+    long quorumPosition() {
+        long leastEnd = log.logEndOffset();
+        long leastFlushed = log.flushedOffset();
+        long secondLeastFlushed = Long.MAX_VALUE;
+        for (FollowerProgress follower : followers) {
+            if (follower != null) {
+                leastEnd = Math.min(leastEnd, follower.logEndOffset());
+                secondLeastFlushed = Math.min(secondLeastFlushed, Math.max(leastFlushed, follower.flushedOffset()));
+                leastFlushed = Math.min(leastFlushed, follower.flushedOffset());
+            }
+        }
+        return Math.min(leastEnd, secondLeastFlushed);
+    }
+
     /** Returns the lowest log start offset that the leader and the followers in this bit set have stored. */
     long leastRecordedLogStart(long counted) {
         long least = log.recordedLogStartOffset();
@@ -151,7 +166,7 @@ final class FollowerTracker {
     int holding(long offset) {
         int count = 1;
         for (FollowerProgress follower : followers) {
-            count += follower != null && follower.isHolding(offset) ? 1 : 0;
+            count += follower != null && follower.logEndOffset() >= offset ? 1 : 0;
         }
         return count;
     }
@@ -160,7 +175,7 @@ final class FollowerTracker {
     int flushed(long offset) {
         int count = log.flushedOffset() >= offset ? 1 : 0;
         for (FollowerProgress follower : followers) {
-            count += follower != null && follower.isFlushedTo(offset) ? 1 : 0;
+            count += follower != null && follower.flushedOffset() >= offset ? 1 : 0;
         }
         return count;
     }

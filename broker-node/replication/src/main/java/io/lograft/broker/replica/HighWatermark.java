@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.FlushMode;
 import java.util.List;
 
 /** The high watermark of one replica, whether it is leader or follower. Owned by: partition loop. */
@@ -32,6 +33,14 @@ final class HighWatermark {
     /** Sets the high watermark after the log was emptied and restarted at this offset. */
     void restartAt(long target) {
         offset = target;
+    }
+
+    /**
+     * Returns how far the log start may advance. Only committed records are deleted. They must also be flushed here,
+     * unless the page cache counts, because a log that ends below its start after a power cut has no producer state.
+     */
+    long logStartMax(ReadOnlyReplicaLog log) {
+        return Math.min(offset, position(log.logEndOffset(), log.flushedOffset(), log.flushMode() == FlushMode.OS));
     }
 
     /** Emits an effect if the high watermark has moved since the last call. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.FlushMode;
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
 import io.lograft.model.Backoff;
 import java.util.ArrayList;
@@ -11,6 +12,9 @@ import java.util.List;
  *
  * <p>Until a higher partition epoch arrives, the leader cannot know which of its proposals in the current epoch the
  * controller has accepted. So the high watermark waits for the members of every proposed ISR.
+ *
+ * <p>A proposal also names the partition's {@linkplain CommitModes commit mode}, and confirms an ISR that the controller
+ * has shrunk.
  */
 final class IsrPolicy {
     private final ReplicaSettings settings;
@@ -21,6 +25,8 @@ final class IsrPolicy {
     private boolean outstanding;
     private int partitionEpoch = -1;
     private long lastWanted;
+    private FlushMode lastMode = FlushMode.COMMIT;
+    private boolean awaitsConfirmation;
     private long lastReviewMs;
     private long lastProposedMs;
     private long backoffMs;
@@ -39,6 +45,7 @@ final class IsrPolicy {
         }
         partitionEpoch = configuration.partitionEpoch();
         outstanding = false;
+        awaitsConfirmation = configuration.hasCandidatesOutsideIsr();
         proposed = 0;
         confirmed = 0;
         for (int i = 0; i < configuration.replicas().size(); i++) {
@@ -55,6 +62,23 @@ final class IsrPolicy {
         return confirmed | proposed;
     }
 
+    /** Returns true if the confirmed ISR has its minimum size, and no replica outside it may be elected. */
+    boolean mayCommit() {
+        return Long.bitCount(confirmed) >= followers.configuration().minimum() && !awaitsConfirmation;
+    }
+
+    /**
+     * Returns true if a commit may do without one replica's fsync. It may not while a proposal is pending, because the
+     * controller may have ended the commit mode QUORUM.
+     */
+    boolean maySkipOneFlush() {
+        return followers.configuration().commitModes().isSteadyQuorum() && !outstanding && hasAllReplicas(confirmed);
+    }
+
+    private boolean hasAllReplicas(long members) {
+        return Long.bitCount(members) == followers.all().length;
+    }
+
     /**
      * Proposes a set without the followers that lag and with those that have caught up, unless a proposal is fresh.
      *
@@ -62,7 +86,7 @@ final class IsrPolicy {
      */
     void review(long neededOffset, long nowMs, List<ReplicaEffect> effects) {
         FollowerProgress[] all = followers.all();
-        if (all.length == 1 || (outstanding && nowMs < nextDeadlineMs())) {
+        if (outstanding && nowMs < nextDeadlineMs()) {
             return;
         }
         long wanted = 0;
@@ -71,7 +95,27 @@ final class IsrPolicy {
                     all[i] == null || (isConfirmed(i) ? nowMs < leavesAtMs(all[i]) : hasCaughtUp(i, neededOffset));
             wanted |= isMember ? 1L << i : 0;
         }
-        propose(wanted, followers.configuration(), nowMs, effects);
+        FlushMode mode = commitModeFor(wanted, neededOffset);
+        boolean changesMode = mode != followers.configuration().commitModes().current();
+        if (outstanding || wanted != confirmed || changesMode || (awaitsConfirmation && mayCommitWith(wanted, mode))) {
+            propose(wanted, mode, nowMs, effects);
+        }
+    }
+
+    /** The commit mode changes only when all members hold every committed record as the new mode demands. */
+    private FlushMode commitModeFor(long members, long neededOffset) {
+        CommitModes modes = followers.configuration().commitModes();
+        FlushMode next =
+                modes.wanted() == FlushMode.QUORUM && !hasAllReplicas(members) ? FlushMode.COMMIT : modes.wanted();
+        return next != modes.current() && mayCommitWith(members, next) && followers.leastPosition(members) >= neededOffset
+                ? next
+                : modes.current();
+    }
+
+    private boolean mayCommitWith(long members, FlushMode mode) {
+        return mode == FlushMode.QUORUM
+                ? hasAllReplicas(members)
+                : Long.bitCount(members) >= followers.configuration().minimum();
     }
 
     /**
@@ -117,16 +161,14 @@ final class IsrPolicy {
     }
 
     /**
-     * Proposes the wanted ISR if it differs from the confirmed one. A pending proposal is replaced, or withdrawn by
+     * Proposes the wanted ISR and commit mode. A pending proposal is replaced, or withdrawn by
      * proposing the confirmed set. An unchanged proposal is repeated with exponential backoff, so as not to add to a
      * busy controller's backlog.
      */
-    private void propose(long wanted, PartitionLeaderAndIsr configuration, long nowMs, List<ReplicaEffect> effects) {
-        if (!outstanding && wanted == confirmed) {
-            return;
-        }
+    private void propose(long wanted, FlushMode mode, long nowMs, List<ReplicaEffect> effects) {
+        PartitionLeaderAndIsr configuration = followers.configuration();
         lastReviewMs = nowMs;
-        if (outstanding && wanted == lastWanted) {
+        if (outstanding && wanted == lastWanted && mode == lastMode) {
             if (nowMs < lastProposedMs + backoffMs) {
                 return;
             }
@@ -135,6 +177,7 @@ final class IsrPolicy {
             backoffMs = settings.proposalRetryMs();
         }
         lastWanted = wanted;
+        lastMode = mode;
         outstanding = true;
         proposed |= wanted;
         lastProposedMs = nowMs;
@@ -146,6 +189,6 @@ final class IsrPolicy {
             }
         }
         effects.add(new ReplicaEffect.ProposeIsr(
-                configuration.partitionEpoch(), configuration.leaderEpoch(), List.copyOf(members)));
+                configuration.partitionEpoch(), configuration.leaderEpoch(), List.copyOf(members), mode));
     }
 }

@@ -18,8 +18,11 @@ final class LeaderLogStartAdvancer {
     private final int leaderEpoch;
     private final int pendingMax;
     private final List<Pending> waiting = new ArrayList<>();
-    /** The highest log start of any follower whose log matches this one. An earlier leader set it. */
-    private long inherited;
+    /**
+     * The log start that is decided, although this log may not be able to take it yet. A request or an earlier leader
+     * has set it.
+     */
+    private long decided;
 
     LeaderLogStartAdvancer(ReadOnlyReplicaLog log, HighWatermark highWatermark, int leaderEpoch, int pendingMax) {
         this.log = log;
@@ -35,16 +38,16 @@ final class LeaderLogStartAdvancer {
 
     /** Records the log start of a follower whose log matches this one. */
     void inherit(long logStartOffset) {
-        inherited = Math.max(inherited, logStartOffset);
+        decided = Math.max(decided, logStartOffset);
     }
 
-    /** Advances the log start to that of earlier leaders, limited to the high watermark. */
-    void advanceToInherited(List<ReplicaEffect> effects) {
-        advance(inherited, effects);
+    /** Advances the log start as far towards the decided one as the log allows. */
+    void advanceToDecided(List<ReplicaEffect> effects) {
+        advance(decided, effects);
     }
 
     private void advance(long wanted, List<ReplicaEffect> effects) {
-        long target = Math.min(wanted, highWatermark.offset());
+        long target = Math.min(wanted, highWatermark.logStartMax(log));
         if (target > log.logStartOffset()) {
             effects.add(new ReplicaEffect.AdvanceLogStart(target));
         }
@@ -81,6 +84,7 @@ final class LeaderLogStartAdvancer {
                     effects);
         } else {
             waiting.add(new Pending(event.requestId(), target, event.deadlineMs()));
+            decided = Math.max(decided, target);
             advance(target, effects);
         }
     }

@@ -99,13 +99,13 @@ final class LeaderRole {
 
     private void completeDeletions(long nowMs, List<ReplicaEffect> effects) {
         if (logStart.isAwaited()) {
-            // Below the minimum, a replica outside the ISR may lead next, and it may not have the new log start.
-            if (configuration.isrSize() >= configuration.minimum()) {
+            // While commits wait, a replica outside the ISR may lead next, and it may not have the new log start.
+            if (isr.mayCommit()) {
                 logStart.recorded(followers.leastRecordedLogStart(isr.counted()), effects);
             }
             logStart.expire(nowMs, effects);
         }
-        logStart.advanceToInherited(effects);
+        logStart.advanceToDecided(effects);
     }
 
     // ---- followers
@@ -266,11 +266,13 @@ final class LeaderRole {
 
     /**
      * Advances the high watermark to the lowest position in the ISR, including members whose joining or leaving is
-     * unconfirmed. Does so only while the confirmed ISR has the minimum size (P1).
+     * unconfirmed. Does so only while the confirmed ISR has the minimum size (P1). With the commit mode QUORUM, the
+     * replica that has flushed the least only needs to have the records.
      */
     private void advanceHighWatermark(List<ReplicaEffect> effects) {
-        if (configuration.isrSize() >= configuration.minimum()) {
-            highWatermark.advanceTo(followers.leastPosition(isr.counted()));
+        if (isr.mayCommit()) {
+            highWatermark.advanceTo(
+                    isr.maySkipOneFlush() ? followers.quorumPosition() : followers.leastPosition(isr.counted()));
         }
         highWatermark.publish(effects);
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param partitionEpoch increases with every change of the partition
  * @param replicas all replicas in assignment order
  * @param minimum the ISR size needed to commit: min.insync.replicas, or the replication factor if that is less
- * @param flushMode whether a record must be flushed to count as replicated
+ * @param flushMode the mode that the log records: OS if a record counts without a flush, and otherwise COMMIT
  * @param lastUncleanEpoch the newest leader epoch that began with an unclean election, -1 for none
  * @param renamedEpoch the first leader epoch after the topic was renamed or exchanged, 0 if it never was
  */
@@ -30,9 +30,10 @@ public record PartitionLeaderAndIsr(
         int minimum,
         FlushMode flushMode,
         int lastUncleanEpoch,
-        int renamedEpoch) {
+        int renamedEpoch,
+        CommitModes commitModes) {
 
-    /** Creates the configuration for a topic that was never renamed. */
+    /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
     public PartitionLeaderAndIsr(
             BrokerId self,
             long selfBrokerEpoch,
@@ -53,7 +54,8 @@ public record PartitionLeaderAndIsr(
                 minimum,
                 flushMode,
                 lastUncleanEpoch,
-                0);
+                0,
+                CommitModes.COMMIT);
     }
 
     public PartitionLeaderAndIsr {
@@ -71,8 +73,19 @@ public record PartitionLeaderAndIsr(
      * @param eligible outside the in-sync set but known to hold every committed record
      * @param admissible may be let into the in-sync set: its broker is unfenced and not draining, its directory online,
      *     and it is healthy or needed
+     * @param doubtful has left both sets after a power cut, but an election may still need its log
      */
-    public record Member(BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible) {}
+    public record Member(
+            BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible, boolean doubtful) {
+        /** Creates a member that is not doubtful. */
+        public Member(BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible) {
+            this(id, brokerEpoch, inSync, eligible, admissible, false);
+        }
+
+        boolean countsInElections() {
+            return inSync || eligible || doubtful;
+        }
+    }
 
     /** The member with this id, or empty where the broker has no replica. */
     public Optional<Member> member(BrokerId id) {
@@ -93,6 +106,16 @@ public record PartitionLeaderAndIsr(
         return size;
     }
 
+    /** Returns true if a replica outside the ISR may be elected, so that no record may be committed without it. */
+    boolean hasCandidatesOutsideIsr() {
+        for (Member member : replicas) {
+            if (member.countsInElections() && !member.inSync()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns true if the metadata names this broker, under its current registration, as the partition's leader. */
     public boolean isLeader() {
         return leader.isPresent() && leader.get().equals(self) && isCurrentIncarnation();
@@ -110,12 +133,13 @@ public record PartitionLeaderAndIsr(
                 minimum,
                 flushMode,
                 lastUncleanEpoch,
-                renamedEpoch);
+                renamedEpoch,
+                commitModes);
     }
 
-    /** Returns true if the local replica is assigned, but neither in sync nor eligible. */
+    /** Returns true if the local replica is assigned, but no election relies on its log. */
     public boolean isExpendable() {
-        return member(self).filter(own -> !own.inSync() && !own.eligible()).isPresent();
+        return member(self).filter(own -> !own.countsInElections()).isPresent();
     }
 
     /** Returns true if this broker has a replica, and the metadata has this process's broker epoch for it. */
@@ -127,7 +151,7 @@ public record PartitionLeaderAndIsr(
     boolean mayHaveMissedUncleanElection(BrokerId replica) {
         return lastUncleanEpoch >= 0
                 && member(replica)
-                        .filter(known -> known.inSync() || known.eligible())
+                        .filter(Member::countsInElections)
                         .isEmpty();
     }
 }

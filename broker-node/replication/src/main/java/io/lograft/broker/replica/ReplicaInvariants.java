@@ -55,7 +55,8 @@ final class ReplicaInvariants {
         long now = highWatermark.offset();
         Check.atMost(before, now, "the leader lowers the high watermark");
         if (now > before) {
-            boolean pageCacheCounts = log.flushMode() == FlushMode.OS;
+            boolean pageCacheCounts = log.flushMode() == FlushMode.OS
+                    || configuration.commitModes().isSteadyQuorum();
             long held = HighWatermark.position(log.logEndOffset(), log.flushedOffset(), pageCacheCounts);
             Check.atMost(now, held, "the leader commits more than it holds");
             Check.atMost(configuration.minimum(), configuration.isrSize(), "a commit needs more in-sync replicas");

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.FlushMode;
 import static io.lograft.broker.replica.ReplicaFixture.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +49,7 @@ class IsrPolicyTest {
         f.tickAt(f.nowMs + 1);
         ProposeIsr proposal = f.only(ProposeIsr.class);
         assertThat(proposal)
-                .isEqualTo(new ProposeIsr(1, 1, List.of(new IsrMember(broker(1), 101), new IsrMember(broker(2), 102))));
+                .isEqualTo(new ProposeIsr(1, 1, List.of(new IsrMember(broker(1), 101), new IsrMember(broker(2), 102)), FlushMode.COMMIT));
     }
 
     @Test

@@ -121,6 +121,12 @@ public enum Mutation {
     TAIL_LENGTHS_NOT_TOLD(Invariant.P3, 100),
     /** Whoever is back first leads, though others that were in sync may have more. */
     LAST_IN_SYNC_NOT_AWAITED(Invariant.P6, 100),
+    /** With {@code flush.mode=quorum}, the members are trusted after a power cut. */
+    QUORUM_TAILS_IGNORED(Invariant.R5, 100),
+    /** With {@code flush.mode=quorum}, the first replica that is back after a power cut leads. */
+    FIRST_DOUBTFUL_REPLICA_LEADS(Invariant.R5, 100),
+    /** With {@code flush.mode=quorum}, the controller trusts a smaller ISR that the leader has not confirmed. */
+    SMALLER_ISR_NOT_CONFIRMED(Invariant.P1, 100),
     /** A reader does not say what it has read last. */
     LAST_READ_EPOCH_NOT_TOLD(Invariant.P4, 1_000),
 
@@ -245,6 +251,11 @@ public enum Mutation {
                 || this == TAIL_LENGTHS_NOT_TOLD
                 || this == LAST_IN_SYNC_NOT_AWAITED
                 || this == LAST_READ_EPOCH_NOT_TOLD;
+    }
+
+    /** Only runs with {@code flush.mode=quorum} can show it. */
+    boolean concernsQuorum() {
+        return this == QUORUM_TAILS_IGNORED || this == FIRST_DOUBTFUL_REPLICA_LEADS || this == SMALLER_ISR_NOT_CONFIRMED;
     }
 
     /** Only runs that give partitions other replicas can show it. */

@@ -1,5 +1,7 @@
 package io.lograft.broker.sim;
 
+import java.util.stream.Stream;
+import io.lograft.metadata.command.LostMember;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -379,6 +381,10 @@ public final class SimChecker {
         truth.committedEnd = end;
         truth.committedBy.put(leader.core().configuration().orElseThrow().leaderEpoch(), end);
         cluster.partitionImage(leader.partition()).ifPresent(image -> {
+            if (image.commitMode() == FlushMode.QUORUM) {
+                flushedByAllButOne(image.toRecord(leader.partition().topic()), end);
+                return;
+            }
             image.isr().forEach(member -> held(leader, member, end));
             image.eligible().forEach(member -> held(leader, member, end));
         });
@@ -410,10 +416,35 @@ public final class SimChecker {
                         + log.flushedOffset());
     }
 
+    /** P1 with the commit mode QUORUM: of the replicas that an election relies on, at most one lacks an fsync. */
+    private void flushedByAllButOne(PartitionRecord partition, long committedEnd) {
+        Map.Entry<Long, Long> committed = truth(partition.id()).hashes.floorEntry(committedEnd);
+        long end = committed.getKey();
+        Stream<BrokerId> doubtful = partition.lostMembers().stream().filter(LostMember::isDoubtful).map(LostMember::broker);
+        List<BrokerId> lacking = Stream.of(partition.isr().stream(), partition.eligible().stream(), doubtful)
+                .flatMap(members -> members)
+                .filter(member -> {
+                    SimStorage storage = cluster.machine(member.value()).storage();
+                    SimLog log = storage.content(partition.id());
+                    boolean isFlushed =
+                            log != null && log.flushedOffset() >= end && log.prefixHash(end) == committed.getValue();
+                    return end > 0 && !isFlushed && !storage.isLost(partition.id());
+                })
+                .toList();
+        check(
+                lacking.size() <= 1,
+                "P1",
+                () -> "brokers " + lacking + " have not flushed what is committed below " + end + " in " + partition);
+    }
+
     /** P1, P3: whoever is in one of the sets from now on has everything that is committed. */
     void setsChanged(PartitionRecord partition) {
         Truth truth = truth(partition.id());
         long end = truth.committedEnd;
+        if (partition.commitMode() == FlushMode.QUORUM) {
+            flushedByAllButOne(partition, end);
+            return;
+        }
         List<BrokerId> members = new ArrayList<>(partition.isr());
         members.addAll(partition.eligible());
         for (BrokerId member : members) {
@@ -429,6 +460,14 @@ public final class SimChecker {
                     "P1, P3",
                     () -> "broker " + member + " is in one of the sets of " + partition
                             + ", but lacks what is committed" + " below " + end);
+            check(
+                    !cluster.usesQuorum()
+                            || storage.isLost(partition.id())
+                            || log == null
+                            || log.flushMode() == FlushMode.OS
+                            || log.flushedOffset() >= end,
+                    "P1",
+                    () -> "broker " + member + " is trusted in " + partition + ", but has not flushed up to " + end);
         }
     }
 

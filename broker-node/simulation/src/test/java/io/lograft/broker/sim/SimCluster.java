@@ -52,6 +52,9 @@ public final class SimCluster {
     /** Of so many one loses the power of any machines under {@code flush.mode=os}, and so what was committed. */
     private static final int RUNS_PER_TAIL_LOSSES = 6;
 
+    /** Of so many runs without a mistake and without such losses, two use {@code flush.mode=quorum}. */
+    private static final int RUNS_PER_TWO_QUORUMS = 7;
+
     /** Of so many runs without a mistake one gives its partitions other replicas all the time. */
     private static final int RUNS_PER_REASSIGNMENTS = 5;
 
@@ -80,6 +83,7 @@ public final class SimCluster {
     private int minimum;
     private final boolean changesSettings;
     private final boolean losesTails;
+    private final boolean usesQuorum;
     private final boolean reassigns;
     private final boolean hasJournals;
     /** The least number of replicas that a partition ever gets. */
@@ -154,7 +158,10 @@ public final class SimCluster {
                 ? seed % REMOTE_RUNS_PER_TAIL_LOSSES == 2
                 : !compacts() && seed % RUNS_PER_TAIL_LOSSES == 5;
         this.losesTails = mutation == Mutation.NONE ? isRunOfTails : mutation.concernsTails();
-        this.wantedMode = losesTails ? FlushMode.OS : drawn;
+        this.usesQuorum = mutation == Mutation.NONE
+                ? !losesTails && (seed % RUNS_PER_TWO_QUORUMS == 2 || seed % RUNS_PER_TWO_QUORUMS == 3)
+                : mutation.concernsQuorum();
+        this.wantedMode = losesTails ? FlushMode.OS : usesQuorum ? FlushMode.QUORUM : drawn;
         this.minimum = tenant.isPresent() || world.chance(0.85) ? 2 : 1;
         this.retention = new RetentionConfig(
                 world.chance(0.3) ? world.between(500, 10_000) : -1,
@@ -652,18 +659,17 @@ public final class SimCluster {
         return mutation;
     }
 
-    /** What may be relied on now: commit only once no replica counts its page cache any more, nor will again. */
-    FlushMode flushMode() {
+    /** Returns true if committed records survive a power cut of all machines, and will go on doing so. */
+    private boolean survivesPowerCuts() {
         if (!changesSettings) {
-            return wantedMode;
+            return wantedMode != FlushMode.OS;
         }
         // A sealed topic keeps the setting that it was deleted with.
-        boolean isCommit = wantedMode == FlushMode.COMMIT
-                && sealedTopics().allMatch(topic -> topic.flushMode() == FlushMode.COMMIT)
+        return wantedMode != FlushMode.OS
+                && sealedTopics().allMatch(topic -> topic.flushMode() != FlushMode.OS)
                 && Stream.concat(partitions.stream(), partitionsOf(sealedTopics()))
                         .allMatch(partition -> machines.stream()
                                 .allMatch(machine -> machine.hasFlushMode(partition, FlushMode.COMMIT)));
-        return isCommit ? FlushMode.COMMIT : FlushMode.OS;
     }
 
     /** For the processes that start from now on. */
@@ -690,7 +696,12 @@ public final class SimCluster {
 
     /** True where a machine may lose its power, whatever the others have. */
     boolean mayLosePower() {
-        return losesTails || flushMode() == FlushMode.COMMIT;
+        return losesTails || survivesPowerCuts();
+    }
+
+    /** Returns true if the topics have {@code flush.mode=quorum}, at least between changes of settings. */
+    boolean usesQuorum() {
+        return usesQuorum;
     }
 
     /** Somebody changes a setting of the topic that replication depends on. */
@@ -700,6 +711,9 @@ public final class SimCluster {
         }
         boolean isMode = world.chance(0.5);
         FlushMode mode = world.chance(0.6) ? FlushMode.COMMIT : FlushMode.OS;
+        if (usesQuorum && world.chance(0.6)) {
+            mode = FlushMode.QUORUM;
+        }
         Map<String, String> set = isMode
                 ? Map.of("flush.mode", mode.name().toLowerCase(Locale.ROOT))
                 : Map.of("min.insync.replicas", Integer.toString(world.between(minimum, REPLICAS)));

@@ -1,5 +1,7 @@
 package io.lograft.broker.sim;
 
+import java.util.stream.Stream;
+import io.lograft.model.FlushMode;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.BrokerDirectories;
@@ -48,10 +50,13 @@ final class SimFaults {
         DAMAGE_IS_READ,
         DELETE_RECORDS,
         /** Not drawn: part of every mix of the runs that change settings. */
-        CHANGE_SETTINGS
+        CHANGE_SETTINGS,
+        /** Not drawn: part of every mix of the runs with {@code flush.mode=quorum}. */
+        POWER_CUT_WITH_A_SLOW_DISK
     }
 
     private static final int TOPICS_MAX = 4;
+    private static final List<Fault> NOT_DRAWN = List.of(Fault.CHANGE_SETTINGS, Fault.POWER_CUT_WITH_A_SLOW_DISK);
     private static final List<Fault> NEED_WATCHED_REPLICAS =
             List.of(Fault.FLIPPED_BIT, Fault.DAMAGE_IS_READ, Fault.DELETE_RECORDS, Fault.TOPIC_ANEW);
 
@@ -69,7 +74,7 @@ final class SimFaults {
         // A transaction or a queue needs several partitions at once, so at the usual rate of faults little would end.
         this.pauseMaxMs = world.between(100, 1_500) * (cluster.workload().hasCoordinators() ? 3 : 1);
         for (Fault fault : Fault.values()) {
-            if (fault != Fault.CHANGE_SETTINGS && world.chance(0.5) && isOfThisRun(fault)) {
+            if (!NOT_DRAWN.contains(fault) && world.chance(0.5) && isOfThisRun(fault)) {
                 for (int weight = world.between(1, 4); weight > 0; weight--) {
                     mix.add(fault);
                 }
@@ -140,6 +145,9 @@ final class SimFaults {
         if (cluster.losesTails()) {
             mix.addAll(List.of(Fault.POWER_CUT_OF_ALL, Fault.POWER_CUT));
         }
+        if (cluster.usesQuorum()) {
+            mix.addAll(Collections.nCopies(1 + mix.size() / 4, Fault.POWER_CUT_WITH_A_SLOW_DISK));
+        }
         if (cluster.changesSettings()) {
             mix.addAll(List.of(Fault.CHANGE_SETTINGS, Fault.CHANGE_SETTINGS, Fault.CHANGE_SETTINGS));
         }
@@ -162,7 +170,9 @@ final class SimFaults {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        world.after(world.between(20, pauseMaxMs), this::next);
+        // The commit mode QUORUM needs all replicas in sync, which takes some quiet time.
+        int quietMs = cluster.usesQuorum() && world.chance(0.25) ? world.between(3_000, 9_000) : 0;
+        world.after(quietMs + world.between(20, pauseMaxMs), this::next);
     }
 
     private void strike(Fault fault, SimMachine machine) throws IOException {
@@ -180,6 +190,10 @@ final class SimFaults {
                     CLOCK_JUMP -> strikeDisk(fault, machine);
             case CUT_ONE_WAY, CUT_BOTH_WAYS, ISOLATE, CUT_FROM_CONTROLLER, HEAL_NETWORK, BREAK_STREAM ->
                 strikeNetwork(fault, machine);
+            case POWER_CUT_WITH_A_SLOW_DISK -> {
+                machine.slowDiskEvenly(world.between(300, 3_000));
+                world.after(world.between(100, 1_500), () -> cutPowerInTurns(machine));
+            }
             case BREAK_SESSION -> {
                 if (machine.isRunning()) {
                     machine.process().breakSession();
@@ -272,19 +286,43 @@ final class SimFaults {
         }
     }
 
+    /** The machines lose their power at once or in turns, and one of them may lose a disk too. */
+    private void cutPowerInTurns(SimMachine slow) {
+        int spreadMs = world.chance(0.5) ? 0 : 2_500;
+        int wiped = world.between(1, cluster.size() + 1);
+        for (SimMachine machine : cluster.machines()) {
+            world.after(world.between(0, spreadMs), () -> {
+                if (world.nowMs() < endMs && cluster.mayLosePower()) {
+                    machine.losePower();
+                    cluster.restartLater(machine);
+                    if (machine.id() == wiped) {
+                        wipe(machine);
+                    }
+                }
+            });
+        }
+        world.after(spreadMs + 1, slow::healDisk);
+    }
+
     // ---- disks
+
+    private void wipe(SimMachine machine) {
+        try {
+            if (isDispensable(machine) && !machine.storage().isMoving()) {
+                machine.crash();
+                SimDisk disk = machine.storage().anyDisk();
+                machine.storage().loseAllOn(disk);
+                disk.wipe();
+                cluster.restartLater(machine);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
 
     private void strikeDisk(Fault fault, SimMachine machine) throws IOException {
         switch (fault) {
-            case WIPE -> {
-                if (isDispensable(machine) && !machine.storage().isMoving()) {
-                    machine.crash();
-                    SimDisk disk = machine.storage().anyDisk();
-                    machine.storage().loseAllOn(disk);
-                    disk.wipe();
-                    cluster.restartLater(machine);
-                }
-            }
+            case WIPE -> wipe(machine);
             case FLIPPED_BIT -> {
                 if (isDispensable(machine) && !machine.storage().isMoving()) {
                     machine.crash();
@@ -365,6 +403,7 @@ final class SimFaults {
      * True where the written contract (P3) lets this machine lose records: for each of its partitions another member of
      * the in-sync or eligible set has everything; no other loss is still unknown to the metadata (the survivor might be
      * fenced first, and taken for the one that lags); and the minimum keeps the set from shrinking to this one alone.
+     * With the commit mode QUORUM, any one other replica may lack a record, so all of them must be intact.
      */
     private boolean isDispensable(SimMachine machine) {
         boolean otherLoss = cluster.machines().stream()
@@ -376,9 +415,11 @@ final class SimFaults {
         }
         for (PartitionId partition : cluster.hostedPartitions()) {
             PartitionImage image = cluster.partitionImage(partition).orElseThrow();
-            List<BrokerId> holders = new ArrayList<>(image.isr());
-            holders.addAll(image.eligible());
-            if (holders.stream().noneMatch(holder -> holder.value() != machine.id())) {
+            Stream<BrokerId> others = image.replicaIds().stream().filter(other -> other.value() != machine.id());
+            boolean isKept = image.commitMode() == FlushMode.QUORUM
+                    ? others.allMatch(image::countsInElections)
+                    : others.anyMatch(other -> image.countsInElections(other) && !image.isDoubtful(other));
+            if (!isKept) {
                 return false;
             }
         }

@@ -1,5 +1,7 @@
 package io.lograft.broker.sim;
 
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostMember;
@@ -38,6 +40,9 @@ final class SimMistakenQuorum {
             case FENCING_NOT_CHECKED -> withRefusedProposals(image, command, decision);
             case ELIGIBLE_SET_IGNORED -> mapped(decision, record -> withAnyLeader(image, record, decision));
             case LAST_IN_SYNC_NOT_AWAITED -> mapped(decision, record -> withFirstBack(image, record, decision));
+            case QUORUM_TAILS_IGNORED -> MetadataCommandDispatcher.decide(image, index, withoutTails(command));
+            case FIRST_DOUBTFUL_REPLICA_LEADS -> mapped(decision, record -> withFirstDoubtful(image, record, decision));
+            case SMALLER_ISR_NOT_CONFIRMED -> mapped(decision, SimMistakenQuorum::withoutFormerMembers);
             case MINIMUM_CHANGED_ALONE ->
                 command instanceof MetadataCommand.AlterTopic ? withoutPartitions(decision) : decision;
             case DROPPED_WITHIN_AN_EPOCH -> mapped(decision, record -> withinTheEpoch(image, record));
@@ -119,6 +124,59 @@ final class SimMistakenQuorum {
                         record.leaderEpoch() + 1,
                         record.reassignment()))
                 .orElse(record);
+    }
+
+    private static MetadataCommand withoutTails(MetadataCommand command) {
+        return command instanceof MetadataCommand.UnfenceBroker unfence
+                ? new MetadataCommand.UnfenceBroker(
+                        unfence.broker(),
+                        unfence.lost().stream()
+                                .filter(lost -> lost.cause() == LostReplica.Cause.DISK)
+                                .toList())
+                : command;
+    }
+
+    /** A live doubtful replica leads in a clean epoch, without a second one to compare it with. */
+    private static MetadataRecord withFirstDoubtful(
+            ClusterImage image, PartitionRecord record, MetadataCommandResult decision) {
+        ClusterImage after = image.apply(image.index() + 1, decision.records());
+        return record.lostMembers().stream()
+                .filter(member -> member.isDoubtful() && record.leader() == PartitionRecord.NO_LEADER)
+                .map(LostMember::broker)
+                .filter(broker ->
+                        after.broker(broker).filter(BrokerImage::isLive).isPresent())
+                .findFirst()
+                .map(broker -> new PartitionRecord(
+                        record.id(),
+                        record.replicas(),
+                        List.of(broker),
+                        List.of(),
+                        List.of(),
+                        broker.value(),
+                        record.leaderEpoch() + 1,
+                        record.partitionEpoch(),
+                        record.lastUncleanEpoch(),
+                        record.reassignment(),
+                        false,
+                        FlushMode.QUORUM))
+                .orElse(record);
+    }
+
+    /** An ISR of two gets the commit mode COMMIT at once. */
+    private static MetadataRecord withoutFormerMembers(PartitionRecord record) {
+        return record.commitMode() == FlushMode.QUORUM && record.isr().size() == 2
+                ? new PartitionRecord(
+                        record.id(),
+                        record.replicas(),
+                        record.isr(),
+                        List.of(),
+                        List.of(),
+                        record.leader(),
+                        record.leaderEpoch(),
+                        record.partitionEpoch(),
+                        record.lastUncleanEpoch(),
+                        record.reassignment())
+                : record;
     }
 
     /** Whoever led last and leads again goes on in the old epoch. */

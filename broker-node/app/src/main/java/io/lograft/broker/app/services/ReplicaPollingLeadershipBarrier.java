@@ -80,8 +80,7 @@ record ReplicaPollingLeadershipBarrier(FreshMetadataBarrier controller, ClusterS
      * leader, which considers it fenced.
      */
     private static boolean mayBecomeLeader(ClusterImage image, PartitionImage partition, BrokerId broker) {
-        return partition.isr().contains(broker)
-                || partition.eligible().contains(broker)
+        return partition.countsInElections(broker)
                 || image.broker(broker).filter(BrokerImage::isLive).isPresent();
     }
 }
