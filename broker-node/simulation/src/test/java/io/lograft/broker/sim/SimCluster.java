@@ -179,7 +179,7 @@ public final class SimCluster {
         }
         this.hasJournals = mutation == Mutation.NONE
                 ? seed % RUNS_PER_NO_JOURNAL != 4
-                : mutation.ofJournal().isPresent();
+                : mutation.ofJournal().isPresent() || usesQuorum;
         this.quorum = new SimQuorum(this);
         this.changesSettings = mutation == Mutation.NONE
                 ? seed % RUNS_PER_CHANGES == 1 && !workload.hasCoordinators()
