@@ -45,7 +45,8 @@ final class IsrPolicy {
         }
         partitionEpoch = configuration.partitionEpoch();
         outstanding = false;
-        awaitsConfirmation = configuration.hasCandidatesOutsideIsr();
+        awaitsConfirmation =
+                configuration.commitModes().current() != FlushMode.COMMIT && configuration.hasCandidatesOutsideIsr();
         proposed = 0;
         confirmed = 0;
         for (int i = 0; i < configuration.replicas().size(); i++) {
