@@ -51,7 +51,8 @@ found  first-doubtful-leads           -DM_FIRST_DOUBTFUL_LEADS -DQUORUM -DPOWER_
 found  smaller-isr-not-confirmed      -DM_SMALLER_ISR_NOT_CONFIRMED -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
 found  confirms-before-flush          -DM_CONFIRMS_BEFORE_FLUSH -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
 found  skips-while-proposing          -DM_SKIPS_WHILE_PROPOSING -DQUORUM -DPOWER_CUTS -DCRASHES=1 -DRECORDS=1
-holds  quorum-one-record              -DQUORUM -DPOWER_CUTS -DCRASHES=2 -DLOSSES=1 -DRECORDS=1
+holds  quorum-lost-disk               -DQUORUM -DPOWER_CUTS -DCRASHES=2 -DLOSSES=1 -DRECORDS=1 -DLEADER_EPOCHS=2
+holds  quorum-three-epochs            -DQUORUM -DPOWER_CUTS -DCRASHES=2 -DRECORDS=1
 holds  commit-one-record              -DPOWER_CUTS -DCRASHES=2 -DHAND_OVERS -DRECORDS=1
 holds  commit-two-epochs              -DPOWER_CUTS -DCRASHES=1 -DHAND_OVERS -DLEADER_EPOCHS=2
 holds  no-crash-three-epochs          -DCRASHES=0

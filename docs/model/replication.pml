@@ -216,7 +216,14 @@ inline outdate(l) {
     epochStart[l] = 0;
     if
     :: IS_LEADING(l) ->
+#ifdef QUORUM
+        /* A leader that knows a new registration also knows that the broker has left the set, and skips no fsync. */
+        END_KNOWN(l, 0) = (seenIsr[l] == ALL -> END_KNOWN(l, 0) : 0);
+        END_KNOWN(l, 1) = (seenIsr[l] == ALL -> END_KNOWN(l, 1) : 0);
+        END_KNOWN(l, 2) = (seenIsr[l] == ALL -> END_KNOWN(l, 2) : 0);
+#else
         knowsRegistration[l] = ALL;
+#endif
         POSITION_KNOWN(l, 0) = (HAS(COUNTED(l), 0) -> POSITION_KNOWN(l, 0) : 0);
         POSITION_KNOWN(l, 1) = (HAS(COUNTED(l), 1) -> POSITION_KNOWN(l, 1) : 0);
         POSITION_KNOWN(l, 2) = (HAS(COUNTED(l), 2) -> POSITION_KNOWN(l, 2) : 0)

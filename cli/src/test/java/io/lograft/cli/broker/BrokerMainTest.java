@@ -132,7 +132,7 @@ class BrokerMainTest {
             error: INVALID_CONFIG: 3 settings cannot be used: node.id, x, flush.mode
               node.id: write broker.id=4, a different number for each broker
               x: unknown; config/broker.properties lists all keys
-              flush.mode: "never" is not allowed; allowed: commit or os
+              flush.mode: "never" is not allowed; allowed: commit, quorum or os
             """);
     }
 

@@ -170,7 +170,7 @@ final class BadCommandCases {
     private void configuration() {
         broker("unknown key", "broker.idd", "error: INVALID_CONFIG: unknown key broker.idd from --set", "broker.idd=1");
         broker("negative id", "broker.id=-1", "error: INVALID_CONFIG: broker.id=-1", "broker.id=-1");
-        broker("bad value", "commit or os", "error: INVALID_CONFIG: flush.mode=never", "flush.mode=never");
+        broker("bad value", "commit, quorum or os", "error: INVALID_CONFIG: flush.mode=never", "flush.mode=never");
         broker("negative limit", "allowed: ", "error: INVALID_CONFIG: message.max.bytes=-5", "message.max.bytes=-5");
         broker("bad listener", "not a port number", "error: INVALID_CONFIG: listeners=", "listeners=grpc://h:x");
         broker(

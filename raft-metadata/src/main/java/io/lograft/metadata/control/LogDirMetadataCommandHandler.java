@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand.AssignDirectories;
@@ -87,8 +88,9 @@ final class LogDirMetadataCommandHandler {
                     assignment,
                     "the usable directories are " + broker.directories().usable());
         }
-        boolean isCountedOn =
-                partition.isr().contains(self) || partition.eligible().contains(self);
+        boolean isCountedOn = partition.isr().contains(self)
+                || partition.eligible().contains(self)
+                || (partition.commitMode() == FlushMode.QUORUM && partition.isDoubtful(self));
         if (isCountedOn && !broker.hasDirectory(former)) {
             return refused(
                     ErrorCode.INVALID_REQUEST,

@@ -94,6 +94,11 @@ final class PartitionChangeBuilder {
         return lostMembers;
     }
 
+    /** Returns true if a member may lack an fsync, and the ISR is large enough for the leader to end that state. */
+    boolean awaitsFlushes() {
+        return commitMode == FlushMode.QUORUM && isr.size() >= minimum;
+    }
+
     FlushMode commitMode() {
         return commitMode;
     }

@@ -188,9 +188,6 @@ public final class MetadataInvariants {
             assertThat(!after.hasLeader() || after.leaderEpoch() > before.leaderEpoch())
                     .as(what)
                     .isTrue();
-            if (after.commitMode() == FlushMode.QUORUM) {
-                assertThat(after.replicas()).as(what).hasSizeGreaterThanOrEqualTo(before.formerReplicaCount());
-            }
             boolean isCounted = !before.isr().isEmpty();
             assertThat(isCounted && after.isr().isEmpty()).as(what).isFalse();
         }
@@ -200,6 +197,9 @@ public final class MetadataInvariants {
     private static void checkCopies(
             Supplier<String> what, TopicImage topic, PartitionImage before, PartitionImage after) {
         if (!after.replicaIds().containsAll(before.replicaIds())) {
+            if (after.commitMode() == FlushMode.QUORUM && after.isr().size() >= topic.effectiveMinIsr(before)) {
+                assertThat(after.replicas()).as(what).hasSizeGreaterThanOrEqualTo(before.formerReplicaCount());
+            }
             int copies = before.isr().size() + before.eligible().size();
             assertThat(after.isr().size() + after.eligible().size())
                     .as(what)

@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.PartitionTarget;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,6 +123,27 @@ class PowerLossElectionTest {
     }
 
     @Test
+    void aReassignmentDropsAReplicaOnlyAfterTheFsyncs() {
+        begin(FlushMode.QUORUM);
+        reassignTo(1, 2);
+        assertThat(partition().replicas()).hasSize(3);
+
+        propose(FlushMode.COMMIT, 1, 2, 3);
+
+        assertThat(partition().replicaIds()).isEqualTo(ids(1, 2));
+    }
+
+    @Test
+    void anOperatorCanShrinkAPartitionToItsLastReplica() {
+        begin(FlushMode.QUORUM);
+        world.fence(2, 3);
+
+        reassignTo(1);
+
+        assertThat(partition().replicaIds()).isEqualTo(ids(1));
+    }
+
+    @Test
     void leavingQuorumMakesPendingProposalsStale() {
         begin(FlushMode.QUORUM);
         IsrProposal pending = world.proposal(id, 1, 2, 3);
@@ -158,6 +180,10 @@ class PowerLossElectionTest {
         IsrProposal proposal = new IsrProposal(
                 id, plain.leader(), plain.leaderEpoch(), plain.partitionEpoch(), plain.members(), mode);
         assertThat(world.propose(proposal).isOk()).isTrue();
+    }
+
+    private void reassignTo(int... brokers) {
+        world.submit(new MetadataCommand.ReassignPartitions(List.of(new PartitionTarget(id, ids(brokers))), 0, false));
     }
 
     private void fenceInTurns(int count) {

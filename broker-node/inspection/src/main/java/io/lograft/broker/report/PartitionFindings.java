@@ -72,12 +72,19 @@ final class PartitionFindings {
     }
 
     private void addOffline() {
-        List<Integer> candidates = Stream.concat(partition.isr().stream(), partition.eligible().stream())
-                .distinct()
-                .filter(id -> broker(id).stream().allMatch(ClusterDescription.Broker::isFenced))
-                .toList();
+        List<Integer> candidates = fenced(Stream.concat(partition.isr().stream(), partition.eligible().stream()));
         String election =
                 "lograft topic elect-leader " + topic.name() + " --partition " + partition.number() + " --unclean";
+        List<Integer> stopped = fenced(partition.replicas().stream());
+        if (!stopped.isEmpty() && "quorum".equals(topic.configs().get(TopicSettingTable.FLUSH_MODE.topicKey()))) {
+            add(
+                    Problem.OFFLINE,
+                    new Finding(
+                            "has no leader: with flush.mode=quorum, it needs two of its replicas after a power cut",
+                            "start broker " + Amount.some(stopped) + "; if that is impossible, accept a possible loss: "
+                                    + election));
+            return;
+        }
         if (candidates.isEmpty()) {
             add(
                     Problem.OFFLINE,
@@ -95,6 +102,12 @@ final class PartitionFindings {
                                 + " all acknowledged records",
                         "start " + (candidates.size() == 1 ? "it" : "one of them")
                                 + "; if that is impossible, accept the loss: " + election));
+    }
+
+    private List<Integer> fenced(Stream<Integer> brokers) {
+        return brokers.distinct()
+                .filter(id -> broker(id).stream().allMatch(ClusterDescription.Broker::isFenced))
+                .toList();
     }
 
     private void addRefusal() {

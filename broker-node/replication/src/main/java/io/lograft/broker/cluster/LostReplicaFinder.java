@@ -125,7 +125,7 @@ public final class LostReplicaFinder {
     }
 
     /**
-     * Returns this broker's in-sync or eligible replicas that may lack records.
+     * Returns this broker's replicas that may lack records, if an election relies on them and the metadata does not say so.
      *
      * @param isComplete the list has all configured directories, so a replica in any other is permanently lost
      */
@@ -144,11 +144,21 @@ public final class LostReplicaFinder {
                             .map(ReplicaAssignment::directory)
                             .orElse(DirectoryId.UNASSIGNED);
                     loss(image, self, id, candidates(directories, named, id), isComplete)
+                            .filter(found -> !isReported(partition, self, found))
                             .ifPresent(lost::add);
                 }
             }
         }
         return lost;
+    }
+
+    /** A long list is reported in parts, which ends only because each part is then left out. */
+    private static boolean isReported(PartitionImage partition, BrokerId self, LostReplica lost) {
+        return partition.lostMembers().stream()
+                .anyMatch(member -> member.broker().equals(self)
+                        && member.lastRecordEpoch() == lost.lastRecordEpoch()
+                        && member.logEndOffset() == lost.logEndOffset()
+                        && (member.cause() == lost.cause() || !member.isDoubtful()));
     }
 
     /**

@@ -196,7 +196,7 @@ final class FollowerRole {
         state = State.ASKED;
         deadlineMs = nowMs + settings.lagTimeMaxMs();
         // Either the log is empty, or an unclean election has given up its records that the leader lacks.
-        followsAsEmpty = isNeitherInSyncNorEligible()
+        followsAsEmpty = mayDiscardLog()
                 && (lacksSupersededRecords || (log.hasLostProducers() && log.logStartOffset() == log.logEndOffset()));
         effects.add(new ReplicaEffect.SendFollow(
                 leader,
@@ -262,7 +262,7 @@ final class FollowerRole {
             retryFollow(nowMs, effects);
             return Optional.empty();
         }
-        if (followsAsEmpty && !isNeitherInSyncNorEligible()) {
+        if (followsAsEmpty && !mayDiscardLog()) {
             // The replica has become in sync or eligible meanwhile, based on its current log.
             retryFollow(nowMs, effects);
             return Optional.empty();
@@ -321,6 +321,13 @@ final class FollowerRole {
     /** Returns true if an unclean election came after the last local record, so that committed records may be gone. */
     private boolean isUncleanSince() {
         return configuration.lastUncleanEpoch() > log.lastEpoch();
+    }
+
+    /** With the commit mode QUORUM, a doubtful replica may be elected in a clean epoch for the log that it has reported. */
+    private boolean mayDiscardLog() {
+        return configuration.commitModes().current() == FlushMode.QUORUM
+                ? configuration.isExpendable()
+                : isNeitherInSyncNorEligible();
     }
 
     private boolean isNeitherInSyncNorEligible() {

@@ -169,7 +169,7 @@ final class LeaderRole {
                 && endOffset >= highWatermark.offset()
                 && configuration
                         .member(follower)
-                        .filter(member -> member.inSync() || member.eligible())
+                        .filter(PartitionLeaderAndIsr.Member::countsInElections)
                         .isPresent();
     }
 

@@ -77,6 +77,26 @@ class LostReplicaFinderTest {
     }
 
     @Test
+    void withTheCommitModeQuorumAPowerCutIsReportedOnceForEachStateOfTheLog() {
+        LostMember reported = new LostMember(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+        LostMember outdated = new LostMember(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 90);
+        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+
+        assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of())).containsExactly(tail);
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(outdated))).containsExactly(tail);
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(reported))).isEmpty();
+    }
+
+    private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<LostMember> lost) {
+        List<ReplicaAssignment> replicas = image.partition(IN_SYNC).orElseThrow().replicas();
+        MetadataRecord partition = new MetadataRecord.PartitionRecord(
+                IN_SYNC, replicas, isr, List.of(), lost, -1, 0, 1, -1, Optional.empty(), false, FlushMode.QUORUM);
+        LostReplicaFinder.Directory directory = new LostReplicaFinder.Directory(
+                DIRECTORY, new StartupState(false, LAST_UNFENCED, false), log(FlushMode.COMMIT), Set.of());
+        return LostReplicaFinder.find(image.apply(21, List.of(partition)), SELF, List.of(directory), true);
+    }
+
+    @Test
     void doesNotVouchForADamagedLog() {
         assertThat(find(new StartupState(false, LAST_UNFENCED, true), Map.of(), Set.of(IN_SYNC, OUT_OF_SYNC)))
                 .as("only what a set counts on is lost")

@@ -192,7 +192,7 @@ class ConfigLoaderTest {
                 "num.partitions=0; num.partitions=0; from 1 to 10000",
                 "num.partitions=1e3; num.partitions=1e3; from 1 to 10000",
                 "log.segment.bytes=99999999999; 99999999999; from 1024",
-                "flush.mode=never; flush.mode=never; commit or os",
+                "flush.mode=never; flush.mode=never; commit, quorum or os",
                 "message.timestamp.type=now; =now; CreateTime or LogAppendTime",
                 "listeners=grpc://a:1; one of the three is missing; grpc://HOST:PORT",
                 "listeners=grpc://a:1,grpc://b:2,raft://c:3; grpc is listed twice; each once",

@@ -220,7 +220,7 @@ final class TopicPolicyGuardTest {
             settings;       retention.ms=2d..1d; ends before it begins
             settings;       retention.ms=..soon; cannot be "soon"
             settings;       flush.mode=a..b;     no range
-            settings;       flush.mode=never;    commit or os
+            settings;       flush.mode=never;    commit, quorum or os
             """)
     void aWrongRuleIsRefused(String key, String value, String cause) {
         MetadataCommandReply reply = change(controller, SettingsOwner.ALL_BROKERS, "topic.policy." + key, value);
