@@ -85,8 +85,7 @@ class DiskFaultsTest {
                     .exists();
 
             broker.disk(1).hang(broker.logDirectory(1), DiskFaults.Affected.READS);
-            // One consumer has one fetch thread for both topics. The restart has left the older records only on the
-            // disk.
+            // One consumer has one stream for both topics. The restart has left the older records only on the disk.
             try (Consumer consumer = cluster.consumer(
                     ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build())) {
                 consumer.assignTopics(List.of("hung", "sound"));

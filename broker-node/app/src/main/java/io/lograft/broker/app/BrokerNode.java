@@ -243,7 +243,7 @@ public final class BrokerNode implements AutoCloseable {
                 BrokerReplicationStack.Interceptors.NONE);
         session = member.session();
         metadataLoop = member.loop();
-        fetchLoops = systemThreads.loops("fetch", sizing.loops(), member.clocks());
+        fetchLoops = systemThreads.networkLoops("fetch", sizing.loops(), member.clocks());
         Compactor.Stats compactions = new Compactor.Stats(metrics);
         compactors = compactors(compactions, fatal);
         remote = new RemoteStorageWiring(config, member, systemThreads, metrics);

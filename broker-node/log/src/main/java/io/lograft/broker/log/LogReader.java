@@ -123,7 +123,7 @@ final class LogReader {
 
     /**
      * Loads batches from the segment that holds the offset. Returns empty if the first batch is too large, or reaches
-     * beyond {@code end}.
+     * beyond {@code end}, or if the loan allows no file to be read.
      */
     private static Optional<CachedBatchRange> load(
             LogView view,
@@ -134,6 +134,9 @@ final class LogReader {
             SegmentReadCache.Loan memory)
             throws IOException {
         requireNoKnownDamage(view, offset);
+        if (!memory.mayReadFile()) {
+            return Optional.empty();
+        }
         SegmentView segment = view.segment(view.segmentOf(offset));
         SegmentBatchScanner first = segment.seek(offset);
         int firstBytes = first.header().sizeBytes();
@@ -166,7 +169,10 @@ final class LogReader {
             throws IOException {
         long decidedEnd = decidedEnd(view, offset, end);
         LogReadResult read = read(view, offset, limit, decidedEnd, memory);
-        if (decidedEnd < end && read instanceof LogReadResult.Batches batches && batches.sizeBytes() == 0) {
+        if (decidedEnd < end
+                && read instanceof LogReadResult.Batches batches
+                && batches.sizeBytes() == 0
+                && memory.mayReadFile()) {
             // Compaction may have merged the first doubtful offset into the reader's batch.
             BatchHeader first =
                     view.segment(view.segmentOf(offset)).seek(offset).header();

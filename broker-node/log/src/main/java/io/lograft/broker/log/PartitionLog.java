@@ -240,14 +240,6 @@ public final class PartitionLog {
         return LogReader.readFromMemory(contents.view(), offset, maxBytes);
     }
 
-    /** Any thread. True if the offset is in this log, but not in memory. */
-    public boolean isOnlyOnDisk(long offset) {
-        LogView view = contents.view();
-        return offset >= view.logStartOffset()
-                && offset < view.logEndOffset()
-                && view.tail().find(offset) < 0;
-    }
-
     /** Any thread. The first record below the end given with this timestamp or a later one. */
     public Optional<OffsetAndTime> offsetForTime(long timestampMs, long endOffsetExclusive) throws IOException {
         return LogReader.consistently(contents::view, v -> LogTimestampSearch.find(v, timestampMs, endOffsetExclusive));

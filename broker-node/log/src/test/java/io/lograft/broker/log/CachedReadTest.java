@@ -44,6 +44,20 @@ final class CachedReadTest {
     }
 
     @Test
+    void aReaderThatMustNotBlockGetsOnlyWhatIsInMemory() throws IOException {
+        PartitionLog log = logOf(store, "a", "b", "c");
+        byte[] last = read(log, 2, ALL);
+        store.failReads(SEGMENT);
+
+        try (SegmentReadCache.Loan loan = cache.loan().memoryOnlyBranch()) {
+            assertThat(bytes(read(log, 2, ALL, Long.MAX_VALUE, loan))).isEqualTo(last);
+            assertThat(loan.hasSkippedFile()).isFalse();
+            assertThat(read(log, 0, ALL, Long.MAX_VALUE, loan).sizeBytes()).isZero();
+            assertThat(loan.hasSkippedFile()).isTrue();
+        }
+    }
+
+    @Test
     void aReadOfSeveralBlocksIsSharedAndIsOutsideTheHeap() throws IOException {
         String value = "v".repeat(300_000);
         PartitionLog log = logOf(store, value, value, value, value, value, value, value, value);

@@ -113,7 +113,7 @@ public final class KafkaHandlerTable {
         return this;
     }
 
-    /** Adds fetches and offset lookups. Fetches run on {@code readers}, where they may wait for the disk. */
+    /** Adds fetches and offset lookups. Fetches run on {@code readers}, which they never block. */
     public KafkaHandlerTable addReads(
             PartitionFetchCursorFactory reader, LeaderOffsetLookup offsets, EventLoopGroup readers) {
         handlers.put(

@@ -42,6 +42,7 @@ import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.HeldDiskReads;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
@@ -121,6 +122,10 @@ public final class ServedBroker implements AutoCloseable {
     /** The memory of the read cache that answers hold. */
     public long lentBytes() {
         return broker.buffers().lentBytes();
+    }
+
+    public HeldDiskReads diskReads() {
+        return broker.diskReads();
     }
 
     public FuzzedMetadata metadata() {

@@ -31,6 +31,7 @@ import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
+import io.lograft.broker.service.read.HeldDiskReads;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
@@ -86,6 +87,7 @@ public final class FuzzedBroker implements AutoCloseable {
 
     private final FuzzedLoop loop = new FuzzedLoop();
     private final FetchBufferPool buffers = new FetchBufferPool(2 << 20);
+    private final HeldDiskReads diskReads = new HeldDiskReads();
     private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private final ReplicationServer followers = new ReplicationServer(() -> CLUSTER, registry);
     private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, loop::broke);
@@ -108,7 +110,7 @@ public final class FuzzedBroker implements AutoCloseable {
                                 loop(), NOBODY, registry, ReplicateRequest.Hello::getDefaultInstance),
                         // A replica that stops for good is a promised outcome.
                         new UnansweredProposals(reason -> {}),
-                        DiskThreads.sharing(Runnable::run),
+                        DiskThreads.sharing(Runnable::run).withConsumerReads(diskReads.guard()),
                         // Nothing that comes by the network is a fault of the disk.
                         new CollectedFailures(this::diskFailed),
                         new DiskSpaceBudget(),
@@ -269,6 +271,10 @@ public final class FuzzedBroker implements AutoCloseable {
                 new LeaderOffsetLookup(registry, leaderLookup, barrier, loop()),
                 source,
                 buffers);
+    }
+
+    public HeldDiskReads diskReads() {
+        return diskReads;
     }
 
     /** The memory of all its readers. */

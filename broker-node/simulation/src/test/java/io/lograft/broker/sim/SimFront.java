@@ -144,7 +144,7 @@ public final class SimFront {
     }
 
     private Fetched fetch(PartitionId partition, FetchStartPosition start) {
-        try (PartitionFetchCursor cursor = reader.open(partition, start, Runnable::run, () -> {});
+        try (PartitionFetchCursor cursor = reader.openBlocking(partition, start, Runnable::run, () -> {});
                 FetchBufferPool.Loan loan = buffers.loan()) {
             if (!cursor.isValidated()) {
                 throw new AssertionError("no verdict on " + start + " in " + partition);

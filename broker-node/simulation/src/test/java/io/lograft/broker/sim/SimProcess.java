@@ -72,6 +72,9 @@ public final class SimProcess implements SimThreads.Processor {
     private final Optional<SimTransactionHost> transactions;
     private final Optional<SimQueueHost> queues;
     private final Executor requests;
+    /** Null until a reader needs it. */
+    private EventLoop fetchLoop;
+
     private final SimVoter voter;
     private final SimulatedController controller;
     private final List<ServerServiceDefinition> services;
@@ -191,7 +194,7 @@ public final class SimProcess implements SimThreads.Processor {
     public long delayMs(String thread) {
         return switch (thread) {
             case "flush" -> machine.fsyncMs();
-            case "storage", "log-change", "replica-read" -> world.between(0, 8);
+            case "storage", "log-change", "replica-read", "consumer-read" -> world.between(0, 8);
             case "recovery", "purge", "move" -> world.between(0, 100);
             default ->
                 (world.chance(0.2) ? world.between(0, 3) : 0)
@@ -269,6 +272,14 @@ public final class SimProcess implements SimThreads.Processor {
     /** Runs a client's request, unless the process ends before. */
     public void serve(Runnable request) {
         requests.execute(request);
+    }
+
+    /** The loop of the cursors that do not wait for the disk, as those of the fronts. */
+    public EventLoop fetchLoop() {
+        if (fetchLoop == null) {
+            fetchLoop = threads.loop("fetch", machine.clock());
+        }
+        return fetchLoop;
     }
 
     /** The open calls from and to this process. */

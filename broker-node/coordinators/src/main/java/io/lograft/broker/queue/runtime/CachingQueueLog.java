@@ -132,7 +132,8 @@ final class CachingQueueLog implements QueuePartitionLogView {
         int bytes = isSequential(offset) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         FetchStartPosition start =
                 new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation);
-        PartitionFetchCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
+        PartitionFetchCursor cursor =
+                context.local().reader().openBlocking(partition.id(), start, loop, this::prepared);
         List<ByteBuffer> slices = List.of();
         if (bytes == SINGLE_READ_BYTES) {
             cursor.expectOneBatch();

@@ -110,7 +110,7 @@ final class RedriveDeadLetterReader {
         } else if (!result.isDone()) {
             FetchStartPosition start =
                     new FetchStartPosition(offset, latest.leaderEpoch(), -1, FetchStartPosition.Style.REQUEST);
-            cursor = context.local().reader().open(partition, start, loop, () -> loop.execute(this::read));
+            cursor = context.local().reader().openBlocking(partition, start, loop, () -> loop.execute(this::read));
             read();
         }
     }

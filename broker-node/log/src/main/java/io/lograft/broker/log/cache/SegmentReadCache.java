@@ -81,7 +81,7 @@ public final class SegmentReadCache {
     }
 
     public Loan loan() {
-        return new Loan();
+        return new Loan(false);
     }
 
     /** How often a reader has found its batches here. */
@@ -196,7 +196,23 @@ public final class SegmentReadCache {
     public final class Loan implements AutoCloseable {
         private final List<Block> held = new ArrayList<>();
 
-        private Loan() {}
+        private final boolean isMemoryOnly;
+        private boolean hasSkippedFile;
+
+        private Loan(boolean isMemoryOnly) {
+            this.isMemoryOnly = isMemoryOnly;
+        }
+
+        /** Returns whether the reader may touch a file now. If not, the loan remembers that it wanted to. */
+        public boolean mayReadFile() {
+            hasSkippedFile |= isMemoryOnly;
+            return !isMemoryOnly;
+        }
+
+        /** Returns true if a read with this loan has ended early, because its next batch is only in a file. */
+        public boolean hasSkippedFile() {
+            return hasSkippedFile;
+        }
 
         /** Returns the size of the largest load that can be cached. */
         public int loadBytesMax() {
@@ -227,7 +243,12 @@ public final class SegmentReadCache {
 
         /** A loan for a read that may outlast this one. It ends by {@link #adopt} or its own {@link #close}. */
         public Loan branch() {
-            return new Loan();
+            return new Loan(false);
+        }
+
+        /** Returns a {@link #branch} for a thread that must not block. Reads with it return only what is in memory. */
+        public Loan memoryOnlyBranch() {
+            return new Loan(true);
         }
 
         public void adopt(Loan branch) {

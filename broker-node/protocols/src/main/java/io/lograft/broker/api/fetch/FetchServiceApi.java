@@ -9,9 +9,8 @@ import io.lograft.proto.v1.FetchServiceGrpc;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves the gRPC {@code FetchService}, which pushes committed batches to consumers. Reading old records may block on
- * the disk. So the consumers' fetch streams run on separate event loops, where they cannot delay the event loops that
- * run the partitions. Thread-safe.
+ * Serves the gRPC {@code FetchService}, which pushes committed batches to consumers. The streams' event loops run on the network
+ * threads, so records that are in memory reach the socket without waking a thread. Thread-safe.
  */
 public final class FetchServiceApi extends FetchServiceGrpc.FetchServiceImplBase {
     private final GrpcFetchSession.Environment environment;

@@ -76,6 +76,9 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     /** The partitions that may have data, in round-robin order. The others are skipped until they are woken. */
     private final SequencedSet<PartitionId> readyPartitions = new LinkedHashSet<>();
 
+    /** The partition for which the disk reads, or null. No other one is read meanwhile. */
+    private GrpcFetchSessionPartition atDisk;
+
     private final List<FetchedPartition> unsent = new ArrayList<>();
     private int unsentBytes;
     private long creditBytes;
@@ -289,8 +292,9 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
         isPumpQueued.set(false);
         long startNs = System.nanoTime();
         enqueueWoken();
+        long diskTimeNs = finishDiskRead();
         int idle = 0;
-        while (!isClosed && creditBytes > 0 && idle < readyPartitions.size() && observer.isReady()) {
+        while (!isClosed && atDisk == null && creditBytes > 0 && idle < readyPartitions.size() && observer.isReady()) {
             GrpcFetchSessionPartition state = positions.get(readyPartitions.removeFirst());
             if (state.cursor().poll()) {
                 readyPartitions.add(state.id());
@@ -300,7 +304,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
             }
         }
         sendUnsent();
-        caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
+        caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs + diskTimeNs));
         share.backedUp(!isClosed && !observer.isReady());
         if (isClosed || creditBytes > 0) {
             return;
@@ -311,6 +315,28 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
             state.cursor().poll();
             endIfRefused(state);
         }
+    }
+
+    /**
+     * Pushes what the disk has read, even if the stream is no longer writable, so that no cursor keeps batches. Returns
+     * how long the disk has taken.
+     */
+    private long finishDiskRead() {
+        GrpcFetchSessionPartition state = atDisk;
+        if (state == null || state.cursor().isWaitingForDisk()) {
+            return 0;
+        }
+        atDisk = null;
+        if (state.equals(positions.get(state.id()))) {
+            // After an empty result the partition waits for a change. Another turn would only repeat the disk read.
+            readyPartitions.remove(state.id());
+            if (state.cursor().poll() && push(state)) {
+                readyPartitions.add(state.id());
+            } else {
+                endIfRefused(state);
+            }
+        }
+        return state.cursor().takeDiskTimeNs();
     }
 
     private void enqueueWoken() {
@@ -328,6 +354,9 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
         PartitionFetchCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
         ByteString records = read(cursor, bytesMax);
+        if (cursor.isWaitingForDisk()) {
+            atDisk = state;
+        }
         if (records.isEmpty()) {
             return false;
         }

@@ -23,7 +23,9 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -65,7 +67,10 @@ final class DelayedFetch {
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
     private final AtomicBoolean isCheckQueued = new AtomicBoolean();
-    private final Runnable watcher = this::wake;
+
+    /** The positions that the present pass has yet to read. A pass stops while the disk reads for the first of them. */
+    private final Deque<Position> unread = new ArrayDeque<>();
+
     private int bytesRead;
     /** Whether a partition has more records than fit in this response, so that waiting would only slow the consumer. */
     private boolean isFull;
@@ -81,13 +86,22 @@ final class DelayedFetch {
     private static final class Position {
         final PartitionId id;
         final PartitionFetchCursor cursor;
+        /** Whether the cursor has changed since it was last polled. */
+        final AtomicBoolean isWoken;
+
         final PartitionData result;
         final List<ByteBuffer> slices = new ArrayList<>();
         AbortedBatches aborted = AbortedBatches.NONE;
         int bytes;
         int bytesLeft;
 
-        Position(PartitionId id, PartitionFetchCursor cursor, PartitionData result, FetchPartition requested) {
+        Position(
+                PartitionId id,
+                PartitionFetchCursor cursor,
+                AtomicBoolean isWoken,
+                PartitionData result,
+                FetchPartition requested) {
+            this.isWoken = isWoken;
             this.id = id;
             this.cursor = cursor;
             this.result = result;
@@ -163,7 +177,12 @@ final class DelayedFetch {
                             .isPresent())
                     .ifPresent(follower -> result.setPreferredReadReplica(follower.value()));
         }
-        positions.add(new Position(id, environment.reader().open(id, start, loop, watcher), result, requested));
+        AtomicBoolean isWoken = new AtomicBoolean(true);
+        PartitionFetchCursor cursor = environment.reader().open(id, start, loop, () -> {
+            isWoken.set(true);
+            wake();
+        });
+        positions.add(new Position(id, cursor, isWoken, result, requested));
     }
 
     private void fail(PartitionData result, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
@@ -206,11 +225,13 @@ final class DelayedFetch {
         if (isEnded || !areAllValidated()) {
             return;
         }
-        long startNs = System.nanoTime();
-        for (Position position : positions) {
-            read(position);
+        boolean isResumed = !unread.isEmpty();
+        if (!isResumed) {
+            positions.stream().filter(position -> position.isWoken.get()).forEach(unread::add);
         }
-        call.caller().chargeTime(System.nanoTime() - startNs);
+        if (!continuePass()) {
+            return;
+        }
         if (bytesRead >= request.minBytes() || isFull || hasFailure || isWaitOver) {
             respond();
         } else if (timer == null) {
@@ -218,12 +239,37 @@ final class DelayedFetch {
             timer = loop.schedule(request.maxWaitMs(), this::endWait);
             call.blockingOthers().thenRun(() -> loop.execute(this::endWait));
             // Records that were committed before the watch began have not woken this fetch.
+            positions.forEach(position -> position.isWoken.set(true));
+            wake();
+        } else if (isResumed) {
+            // Other partitions may have changed while the disk was reading.
             wake();
         }
     }
 
+    /** Reads the unread positions. Returns false if it has to wait for the disk, which then wakes the fetch. */
+    private boolean continuePass() {
+        long startNs = System.nanoTime();
+        long diskTimeNs = 0;
+        while (!unread.isEmpty() && !unread.getFirst().cursor.isWaitingForDisk()) {
+            Position position = unread.getFirst();
+            position.isWoken.set(false);
+            read(position);
+            diskTimeNs += position.cursor.takeDiskTimeNs();
+            if (!position.cursor.isWaitingForDisk()) {
+                unread.removeFirst();
+            }
+        }
+        call.caller().chargeTime(System.nanoTime() - startNs + diskTimeNs);
+        return unread.isEmpty();
+    }
+
     private void endWait() {
         isWaitOver = true;
+        // A partition that got no memory may get some now.
+        positions.stream()
+                .filter(position -> position.cursor.isBehind())
+                .forEach(position -> position.isWoken.set(true));
         tryComplete();
     }
 
@@ -248,7 +294,7 @@ final class DelayedFetch {
             isWaitOver = true;
         } else if (hasRecords) {
             take(position);
-            isFull |= bytesRead > 0 && cursor.isBehind();
+            isFull |= bytesRead > 0 && cursor.isBehind() && !cursor.isWaitingForDisk();
         }
         position.result
                 .setHighWatermark(cursor.highWatermark())
@@ -318,10 +364,13 @@ final class DelayedFetch {
     private void take(Position position) {
         int allowed = environment.memory().responseBytesMax(lease);
         int room = Math.min(position.bytesLeft, Math.clamp(request.maxBytes(), 0, allowed) - bytesRead);
-        if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
+        // A read that went on at the disk may have begun with a compacted batch that has no record for the client.
+        boolean isFirst = bytesRead == (position.cursor.hasDiskResult() ? position.bytes : 0);
+        if (allowed == 0 || (room <= 0 && !isFirst)) {
+            position.cursor.dropDiskRead();
             return;
         }
-        int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
+        int takenMax = isFirst ? environment.memory().firstBatchBytesMax(lease) : room;
         PartitionFetchCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
         position.slices.addAll(batches.slices());
         position.aborted = position.aborted.and(batches.aborted());

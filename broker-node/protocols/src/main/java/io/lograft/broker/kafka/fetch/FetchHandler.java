@@ -10,9 +10,8 @@ import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Handles Kafka's fetch request, which returns committed records. Fetches run outside the network loops, because old
- * records may have to be read from disk. All fetches of a connection run on the same reader loop, so a disk read delays
- * only the consumers that share that loop.
+ * Handles Kafka's fetch request, which returns committed records. All fetches of a connection run on the same event loop,
+ * which owns the connection's fetch session.
  */
 public final class FetchHandler implements KafkaRequestHandler {
 

@@ -64,6 +64,54 @@ final class GrpcFetchSessionTest {
     }
 
     @Test
+    void theDisksThreadReadsTheFileAndTheLoopReadsTheCache() {
+        beginDiskRead();
+        send(FetchRequest.newBuilder());
+        assertThat(received).isEmpty();
+
+        broker.diskReads().runOne();
+        settle();
+        send(assign(FuzzedBroker.LED, 2, 2));
+
+        assertThat(received).extracting(FetchedPartition::getNumber).containsExactly(1L, 2L);
+        assertThat(broker.diskReads().heldCount()).isZero();
+    }
+
+    @Test
+    void aStreamThatEndsBeforeItHasTakenItsDiskReadHoldsNothing() {
+        beginDiskRead();
+        session.onError(new IllegalStateException("cancelled"));
+        broker.diskReads().runOne();
+        assertThat(broker.buffers().lentBytes()).isPositive();
+
+        settle();
+
+        assertThat(received).isEmpty();
+        assertThat(broker.buffers().lentBytes()).isZero();
+    }
+
+    @Test
+    void aDiskThatDoesNotAnswerHoldsUpNoOtherPartitionAndGetsNoMoreReads() {
+        beginDiskRead();
+        broker.diskReads().whileSilent(() -> {
+            pass(100);
+            pass(1_000);
+            send(assign(FuzzedBroker.OFFSETS, 7, 2));
+
+            assertThat(received).extracting(FetchedPartition::getNumber).containsExactly(2L);
+            assertThat(broker.diskReads().heldCount()).isOne();
+        });
+        broker.diskReads().runOne();
+    }
+
+    private void beginDiskRead() {
+        source.arrive();
+        broker.diskReads().hold();
+        send(assign(FuzzedBroker.LED, 0, 1));
+        assertThat(broker.diskReads().heldCount()).isOne();
+    }
+
+    @Test
     void smallPiecesShareAResponse() {
         send(assign(FuzzedBroker.LED, 0, 1).setMaxPartitionBytes(1));
         source.arrive();

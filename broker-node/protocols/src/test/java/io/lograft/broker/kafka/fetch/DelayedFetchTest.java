@@ -134,6 +134,77 @@ final class DelayedFetchTest {
     }
 
     @Test
+    void aFetchThatMayNotWaitForRecordsStillWaitsForTheDisk() {
+        broker.diskReads().hold();
+        broker.send(
+                client, SampleRequests.frame(ApiKeys.FETCH, VERSION, request().setMaxWaitMs(0)));
+        assertThat(answerCount()).isZero();
+
+        broker.diskReads().runOne();
+        broker.settle(client);
+
+        assertThat(FetchResponseRecords.bytesIn(ServedBroker.answer(client, ApiKeys.FETCH, VERSION)))
+                .isEqualTo(2 * FuzzedBroker.batch().length);
+    }
+
+    @Test
+    void aFetchHasOneDiskReadAtATimeAndKeepsItsLimit() {
+        int batch = FuzzedBroker.batch().length;
+        FetchRequestData request = request().setMaxBytes(batch + batch / 2);
+        var first = request.topics().getFirst().partitions().getFirst();
+        request.topics().getFirst().setPartitions(List.of(first.duplicate().setFetchOffset(2), first));
+        broker.diskReads().hold();
+        broker.send(client, SampleRequests.frame(ApiKeys.FETCH, VERSION, request));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(broker.diskReads().heldCount()).isOne();
+            broker.diskReads().runOne();
+            broker.settle(client);
+        }
+
+        assertThat(FetchResponseRecords.bytesIn(ServedBroker.answer(client, ApiKeys.FETCH, VERSION)))
+                .isEqualTo(batch);
+        assertThat(broker.diskReads().heldCount()).isZero();
+    }
+
+    @Test
+    void manyConsumersTakeTurnsAtTheDisk() {
+        try (ServedBroker roomy = new ServedBroker()) {
+            roomy.diskReads().hold();
+            List<EmbeddedChannel> consumers = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                consumers.add(roomy.send(SampleRequests.frame(ApiKeys.FETCH, VERSION, largeFetchFrom(0))));
+            }
+            assertThat(roomy.diskReads().heldCount()).isEqualTo(16);
+            consumers.subList(0, 2).forEach(EmbeddedChannel::close);
+            roomy.settle(consumers.getLast());
+
+            for (EmbeddedChannel consumer : consumers) {
+                roomy.diskReads().runOne();
+                roomy.settle(consumer);
+            }
+
+            assertThat(roomy.diskReads().heldCount()).isZero();
+            assertThat(consumers.subList(2, 20))
+                    .noneMatch(consumer -> consumer.outboundMessages().isEmpty());
+            consumers.forEach(EmbeddedChannel::close);
+        }
+    }
+
+    @Test
+    void aConnectionThatEndsDuringItsDiskReadHoldsNothing() {
+        broker.diskReads().hold();
+        EmbeddedChannel leaving = broker.connect();
+        broker.send(leaving, waitingFetch());
+        leaving.close();
+        broker.settle(client);
+
+        broker.diskReads().runOne();
+
+        assertThat(broker.lentBytes()).isZero();
+    }
+
+    @Test
     void aFetchOfNoPartitionDoesNotWait() {
         broker.send(client, SampleRequests.frame(ApiKeys.FETCH, VERSION, endOfSession()));
         assertThat(answerCount()).isOne();

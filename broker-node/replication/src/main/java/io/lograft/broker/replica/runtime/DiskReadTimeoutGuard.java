@@ -1,77 +1,128 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.model.FutureErrors;
+import io.lograft.broker.concurrent.FifoByteBudget;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
- * Runs a consumer's disk read with a timeout, so that one hanging disk does not block an event loop that serves several
- * disks. The read runs on one of the disk's own threads, and the loop waits for it only briefly. While a read is
- * overdue, no other read starts on that disk. Thread-safe.
+ * Runs the consumers' reads of one disk on that disk's threads, and tells when the disk does not answer. Readers then
+ * abandon their reads and start no others, so that they go on with the partitions of other disks. Thread-safe.
  */
 public final class DiskReadTimeoutGuard {
-    private static final long TIMEOUT_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long TIMEOUT_NS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final Executor threads;
-    private final AtomicInteger overdueCount = new AtomicInteger();
+    /** The results of reads that readers have yet to take. They are on the heap if the read cache is full. */
+    private static final int UNTAKEN_BYTES_MAX = 16 << 20;
+
+    /** A read counts with at least this size, because its first batch may exceed its limit. */
+    private static final int READ_BYTES_MIN = 1 << 20;
+
+    private final FifoByteBudget untaken = new FifoByteBudget(UNTAKEN_BYTES_MAX);
+    private final Executor workers;
+    private final Executor helpers;
+    private final LongSupplier nowNs;
+
+    // Guarded by this object's monitor.
+    /** The oldest first. A read that waits for a thread is not among them, because a busy disk still answers. */
+    private final SequencedSet<RunningRead> running = new LinkedHashSet<>();
     /** Follows the duration of the last read, so that a disk which is only slow still serves its readers. */
-    private volatile long timeoutNs = TIMEOUT_NS_MIN;
+    private long timeoutNs = TIMEOUT_NS_MIN;
 
     /** A read from the disk. */
-    public interface Reading<T> {
-        T run() throws IOException;
+    public interface Reading {
+        void run() throws IOException;
     }
 
-    DiskReadTimeoutGuard(Executor threads) {
-        this.threads = threads;
+    /** Not a record, because two reads may begin at the same time. */
+    private static final class RunningRead {
+        private final long startNs;
+
+        RunningRead(long startNs) {
+            this.startNs = startNs;
+        }
     }
 
     /**
-     * Runs a read, or returns empty if the caller must retry later. In that case the callback runs once the read no
-     * longer uses its memory.
+     * Creates the guard of one disk.
+     *
+     * @param helpers runs the reads whose caller waits, which it may do on the caller's thread
      */
-    public <T> Optional<T> read(Reading<T> reading, Runnable onAbandoned) throws IOException {
-        if (overdueCount.get() > 0) {
-            onAbandoned.run();
-            return Optional.empty();
+    public DiskReadTimeoutGuard(Executor workers, Executor helpers, LongSupplier nowNs) {
+        this.workers = workers;
+        this.helpers = helpers;
+        this.nowNs = nowNs;
+    }
+
+    /** Returns true while a read has been running for longer than the timeout. */
+    public synchronized boolean isSilent() {
+        return !running.isEmpty() && nowNs.getAsLong() - running.getFirst().startNs >= timeoutNs;
+    }
+
+    /**
+     * Starts a read of so many bytes, once the results of earlier reads leave room. The future has its duration in
+     * nanoseconds, or fails with its {@link IOException}. After that the caller must {@link #release} the bytes.
+     */
+    public CompletableFuture<Long> start(int bytes, Reading reading) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        Runnable submit = () -> workers.execute(() -> run(reading, result));
+        if (untaken.take(Math.max(bytes, READ_BYTES_MIN), submit)) {
+            submit.run();
         }
-        CompletableFuture<T> result = new CompletableFuture<>();
-        threads.execute(() -> run(reading, result));
+        return result;
+    }
+
+    /** Reports that the result of a {@link #start} has been taken or dropped. */
+    public void release(int bytes) {
+        untaken.release(Math.max(bytes, READ_BYTES_MIN));
+    }
+
+    /** Starts a read at once, and blocks until it has ended or the timeout has passed. It needs no release. */
+    public CompletableFuture<Long> startAndWait(Reading reading) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        helpers.execute(() -> run(reading, result));
         try {
-            return Optional.of(result.get(timeoutNs, TimeUnit.NANOSECONDS));
-        } catch (ExecutionException failed) {
-            throw (IOException) FutureErrors.unwrap(failed);
+            result.get(timeoutNs(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            return giveUp(result, onAbandoned);
-        } catch (TimeoutException overdue) {
-            return giveUp(result, onAbandoned);
+        } catch (ExecutionException | TimeoutException shownByTheResult) {
+            return result;
         }
+        return result;
     }
 
-    private <T> void run(Reading<T> reading, CompletableFuture<T> result) {
-        long startNs = System.nanoTime();
+    private void run(Reading reading, CompletableFuture<Long> result) {
+        RunningRead read = begin();
         try {
-            result.complete(reading.run());
+            reading.run();
+            result.complete(end(read));
         } catch (IOException failed) {
+            end(read);
             result.completeExceptionally(failed);
         }
-        timeoutNs = Math.max(TIMEOUT_NS_MIN, 2 * (System.nanoTime() - startNs));
     }
 
-    /** Abandons a read. A late failure is ignored, because the next attempt will hit it again. */
-    private <T> Optional<T> giveUp(CompletableFuture<T> result, Runnable onAbandoned) {
-        overdueCount.incrementAndGet();
-        result.whenComplete((late, failure) -> {
-            overdueCount.decrementAndGet();
-            onAbandoned.run();
-        });
-        return Optional.empty();
+    private synchronized RunningRead begin() {
+        RunningRead read = new RunningRead(nowNs.getAsLong());
+        running.add(read);
+        return read;
+    }
+
+    /** Returns how long the read has taken. */
+    private synchronized long end(RunningRead read) {
+        running.remove(read);
+        long tookNs = nowNs.getAsLong() - read.startNs;
+        timeoutNs = Math.max(TIMEOUT_NS_MIN, 2 * tookNs);
+        return tookNs;
+    }
+
+    private synchronized long timeoutNs() {
+        return timeoutNs;
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
  * @param searches looks up offsets and timestamps in segments
  * @param inSyncReads reads for in-sync followers, which commits wait for
  * @param catchUpReads reads for followers that are catching up
+ * @param consumerReads reads for consumers and queues
  */
 public record DiskThreads(
         Executor flushes,
@@ -28,7 +29,7 @@ public record DiskThreads(
     private static final int CHANGE_THREADS = 16;
     private static final int CONSUMER_THREADS = 16;
 
-    /** Creates the pools for one directory. If it is the broker's only one, consumers' reads need no timeout guard. */
+    /** Creates the pools for one directory. If it is the broker's only one, queues read on their own threads. */
     public static DiskThreads start(ThreadSource threads, int directoryCount) {
         Executor reads = threads.workers("replica-read", 2 * ReplicationReadQueue.THREADS);
         return new DiskThreads(
@@ -39,10 +40,12 @@ public record DiskThreads(
                 new ReplicationReadQueue(reads),
                 new ReplicationReadQueue(reads),
                 new DiskReadTimeoutGuard(
-                        directoryCount == 1 ? Runnable::run : threads.helpers("consumer-read", CONSUMER_THREADS)));
+                        threads.workers("consumer-read", CONSUMER_THREADS),
+                        directoryCount == 1 ? Runnable::run : threads.helpers("queue-read", CONSUMER_THREADS),
+                        System::nanoTime));
     }
 
-    /** Runs all work on one executor. */
+    /** Runs all work on one executor, and the consumers' reads on the calling thread. */
     public static DiskThreads sharing(Executor threads) {
         return new DiskThreads(
                 threads,
@@ -51,6 +54,10 @@ public record DiskThreads(
                 threads,
                 new ReplicationReadQueue(threads),
                 new ReplicationReadQueue(threads),
-                new DiskReadTimeoutGuard(Runnable::run));
+                new DiskReadTimeoutGuard(Runnable::run, Runnable::run, System::nanoTime));
+    }
+
+    public DiskThreads withConsumerReads(DiskReadTimeoutGuard others) {
+        return new DiskThreads(flushes, journal, changes, searches, inSyncReads, catchUpReads, others);
     }
 }

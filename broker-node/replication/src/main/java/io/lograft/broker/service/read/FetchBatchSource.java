@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Supplies a partition's batches to fetches, from the local log or from remote storage. Many fetches share one event
- * loop, so a source that is slower than a local disk must not block in {@link #read}. Such a source makes the fetch
- * wait through {@link #prepare} instead. Thread-safe.
+ * Supplies a partition's batches to fetches, from the local log or from remote storage. Fetches run on the network
+ * threads, so {@link #read} may block only on a local file, and only if its loan allows that. A slower source makes the
+ * fetch wait through {@link #prepare} instead. Thread-safe.
  */
 public interface FetchBatchSource {
-    /** The replica's own log, which can always be read at once. */
+    /** The replica's own log, which needs no preparation. */
     FetchBatchSource LOCAL = new FetchBatchSource() {
         @Override
         public LogReadResult read(

@@ -1,10 +1,12 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.replica.runtime.DiskReadTimeoutGuard;
 import io.lograft.broker.replica.runtime.LogReadFailures;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -27,8 +29,9 @@ import java.util.function.Consumer;
 /**
  * One consumer's read position in one partition, on the broker. The reader, such as a Kafka or gRPC fetch handler or a
  * queue, calls {@link #poll}, then {@link #read} if there are records, and then checks {@link #refusal}. No call waits.
- * Instead, the cursor wakes the reader when the fetch offset is validated, when a slow {@link FetchBatchSource} has the
- * batches, or, after {@link #watch}, when new records arrive.
+ * Instead, the cursor wakes the reader when the fetch offset is validated, when the disk or a slow
+ * {@link FetchBatchSource} has the batches, or, after {@link #watch}, when new records arrive. The exception is a cursor
+ * from {@link PartitionFetchCursorFactory#openBlocking}, whose reads wait for the disk.
  *
  * <p>Owned by: the loop that it was opened for.
  */
@@ -47,6 +50,9 @@ public final class PartitionFetchCursor implements AutoCloseable {
     private final PartitionLeaderLookup leaderLookup;
     private FetchBatchSource source;
     private final Executor loop;
+    /** The same loop, or null if the reader blocks while the disk reads. */
+    private final EventLoop nonBlockingLoop;
+
     private final Runnable wake;
     private Phase phase = Phase.JUDGING;
     private long offset;
@@ -59,6 +65,12 @@ public final class PartitionFetchCursor implements AutoCloseable {
     /** The replica's state at the last poll. */
     private ReplicaReadBounds view = UNSEEN;
 
+    /** The read that the disk is running, or whose result the next {@link #read} takes. Null if there is none. */
+    private ConsumerDiskRead diskRead;
+
+    private boolean isDiskCheckScheduled;
+    private long diskTimeNs;
+
     /** Collected during one read, which may span segments. */
     private AbortedBatches aborted = AbortedBatches.NONE;
 
@@ -68,7 +80,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
     private enum Phase {
         JUDGING,
         READING,
-        /** The source prepares the batches at the offset. */
+        /** The source prepares the batches at the offset, or the disk reads them. */
         PREPARING,
         ENDED
     }
@@ -89,6 +101,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
             PartitionLeaderLookup leaderLookup,
             FetchBatchSource source,
             Executor loop,
+            EventLoop nonBlockingLoop,
             Runnable wake) {
         this.partition = partition;
         this.outcomes = partition == null ? null : new FetchOutcomeReporter(partition.unserved());
@@ -98,6 +111,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
         this.leaderLookup = leaderLookup;
         this.source = source;
         this.loop = loop;
+        this.nonBlockingLoop = nonBlockingLoop;
         this.wake = wake;
     }
 
@@ -187,55 +201,140 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     private LogReadResult readSegment(long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)
             throws IOException {
+        if (diskRead != null && diskRead.offset() == from && diskRead.fits(size) && from >= view.logStartOffset()) {
+            return takeDiskRead(memory);
+        }
+        dropDiskRead();
         // A follower sends its readers to the leader for what it does not have itself.
         FetchBatchSource origin = isAtFollower ? source.local() : source;
         Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
-        if (preparation.isEmpty()) {
-            Optional<ReadCommittedResult> read = partition.log().isOnlyOnDisk(from)
-                    ? readDisk(origin, from, size, memory)
-                    : Optional.of(readFrom(origin, from, size, limit(), memory));
-            if (read.isPresent()) {
-                outcomes.read(from);
-                return noteAborted(read.get());
-            }
-            outcomes.diskIsSilent(from);
+        if (preparation.isPresent()) {
+            return await(preparation.get(), origin, from);
         }
+        try (SegmentReadCache.Loan inMemory = memory.memoryOnlyBranch()) {
+            ReadCommittedResult read = readFrom(origin, from, size, limit(), inMemory);
+            // If the cache has most of what was asked for, the rest is not worth waking a thread.
+            boolean needsDisk = inMemory.hasSkippedFile()
+                    && read.read() instanceof LogReadResult.Batches batches
+                    && 2L * batches.sizeBytes() < size.bytesMax();
+            if (!needsDisk) {
+                memory.adopt(inMemory);
+                return served(from, read);
+            }
+        }
+        return readDisk(origin, from, size, memory);
+    }
+
+    /** Stops the cursor until the future is complete. */
+    private LogReadResult await(CompletableFuture<Void> preparation, FetchBatchSource origin, long from) {
         phase = Phase.PREPARING;
-        CompletableFuture<Throwable> outcome = preparation
-                .orElseGet(this::pauseForDisk)
-                .handle((done, failure) -> {
-                    if (failure != null) {
-                        Throwable cause = FutureErrors.unwrap(failure);
-                        outcomes.preparationFailed(from, cause, origin.isLoss(cause));
-                    }
-                    return failure;
-                });
+        CompletableFuture<Throwable> outcome = preparation.handle((done, failure) -> {
+            if (failure != null) {
+                Throwable cause = FutureErrors.unwrap(failure);
+                outcomes.preparationFailed(from, cause, origin.isLoss(cause));
+            }
+            return failure;
+        });
         when(FetchOutcomeReporter.reading(from), outcome, this::prepared);
+        return nothingAt(from);
+    }
+
+    private static LogReadResult nothingAt(long from) {
         return new LogReadResult.Batches(List.of(), from, 0);
     }
 
-    /** Reads on a disk thread. Returns empty while the disk does not respond. */
-    private Optional<ReadCommittedResult> readDisk(
+    /** Reads on a thread of the disk. Returns no batches unless that read has ended already. */
+    private LogReadResult readDisk(
             FetchBatchSource origin, long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)
             throws IOException {
-        long end = limit();
-        SegmentReadCache.Loan branch = memory.branch();
-        outcomes.beginWait(FetchOutcomeReporter.reading(from));
-        try {
-            Optional<ReadCommittedResult> read = partition
-                    .diskThreads()
-                    .consumerReads()
-                    .read(() -> readFrom(origin, from, size, end, branch), branch::close);
-            if (read.isPresent()) {
-                memory.adopt(branch);
-            }
-            return read;
-        } catch (IOException failed) {
-            branch.close();
-            throw failed;
-        } finally {
-            outcomes.endWait();
+        if (disk().isSilent()) {
+            return pauseForDisk(from);
         }
+        long end = limit();
+        diskRead = new ConsumerDiskRead(from, size, own -> readFrom(origin, from, size, end, own), memory.branch());
+        outcomes.beginWait(FetchOutcomeReporter.reading(from));
+        if (nonBlockingLoop == null) {
+            diskRead.startAndWait(disk());
+        } else {
+            diskRead.start(disk());
+        }
+        if (diskRead.isDone()) {
+            outcomes.endWait();
+            return takeDiskRead(memory);
+        }
+        if (nonBlockingLoop == null) {
+            return pauseForDisk(from);
+        }
+        phase = Phase.PREPARING;
+        ConsumerDiskRead started = diskRead;
+        started.whenDone(() -> loop.execute(() -> diskReadEnded(started)));
+        scheduleDiskCheck();
+        return nothingAt(from);
+    }
+
+    private DiskReadTimeoutGuard disk() {
+        return partition.diskThreads().consumerReads();
+    }
+
+    private void diskReadEnded(ConsumerDiskRead ended) {
+        if (ended.equals(diskRead)) {
+            outcomes.endWait();
+            diskTimeNs += ended.tookNs();
+            phase = Phase.READING;
+            wake.run();
+        }
+    }
+
+    private LogReadResult takeDiskRead(SegmentReadCache.Loan memory) throws IOException {
+        ConsumerDiskRead ended = diskRead;
+        diskRead = null;
+        return served(ended.offset(), ended.take(memory));
+    }
+
+    /** One timer serves all reads until it is due, because most of them take microseconds. */
+    private void scheduleDiskCheck() {
+        if (!isDiskCheckScheduled) {
+            isDiskCheckScheduled = true;
+            nonBlockingLoop.schedule(DISK_PAUSE_MS, this::checkDisk);
+        }
+    }
+
+    private void checkDisk() {
+        isDiskCheckScheduled = false;
+        if (isWaitingForDisk() && disk().isSilent()) {
+            pauseForDisk(diskRead.offset());
+            wake.run();
+        } else if (isWaitingForDisk()) {
+            scheduleDiskCheck();
+        }
+    }
+
+    /**
+     * Returns true while the disk reads for this cursor. A reader of several partitions reads no other one meanwhile, so
+     * that its limits still hold for the result. It is woken when the read ends, or when the disk does not answer.
+     */
+    public boolean isWaitingForDisk() {
+        return diskRead != null && phase == Phase.PREPARING;
+    }
+
+    /** Returns true if the disk has ended a read, whose batches take memory until {@link #read} or {@link #dropDiskRead}. */
+    public boolean hasDiskResult() {
+        return diskRead != null && phase == Phase.READING;
+    }
+
+    /** Gives back the memory of a disk read whose batches the reader cannot take now. */
+    public void dropDiskRead() {
+        if (diskRead != null) {
+            diskRead.abandon();
+            diskRead = null;
+        }
+    }
+
+    /** Returns the time that the disk's threads have worked for this cursor since the last call, for the request quota. */
+    public long takeDiskTimeNs() {
+        long taken = diskTimeNs;
+        diskTimeNs = 0;
+        return taken;
     }
 
     /** Reads from the source at this cursor's isolation level. Any thread. */
@@ -247,13 +346,16 @@ public final class PartitionFetchCursor implements AutoCloseable {
                 : new ReadCommittedResult(origin.read(partition, from, size, end, memory), List.of());
     }
 
-    private CompletableFuture<Void> pauseForDisk() {
+    private LogReadResult pauseForDisk(long from) {
+        dropDiskRead();
+        outcomes.diskIsSilent(from);
         CompletableFuture<Void> over = new CompletableFuture<>();
         partition.loop().schedule(DISK_PAUSE_MS, () -> over.complete(null));
-        return over;
+        return await(over, source, from);
     }
 
-    private LogReadResult noteAborted(ReadCommittedResult committed) {
+    private LogReadResult served(long from, ReadCommittedResult committed) {
+        outcomes.read(from);
         if (!committed.aborted().isEmpty()) {
             aborted = aborted.and(AbortedBatches.of(committed.aborted()));
         }
@@ -354,6 +456,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
             partition.followerReaders().leave();
         }
         phase = Phase.ENDED;
+        dropDiskRead();
         if (outcomes != null) {
             outcomes.closed();
         }

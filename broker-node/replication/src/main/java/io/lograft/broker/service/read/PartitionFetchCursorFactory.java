@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
@@ -41,17 +42,29 @@ public final class PartitionFetchCursorFactory {
     }
 
     /**
-     * Returns a cursor at once. It may already be refused, or not yet validated.
+     * Returns a cursor at once. It may already be refused, or not yet validated. It touches no file on the loop, and
+     * never blocks it.
      *
      * @param loop the caller's loop, which owns the cursor
      * @param wake runs, on any thread, when the cursor has changed since its last poll
      */
-    public PartitionFetchCursor open(PartitionId id, FetchStartPosition wanted, Executor loop, Runnable wake) {
+    public PartitionFetchCursor open(PartitionId id, FetchStartPosition wanted, EventLoop loop, Runnable wake) {
+        return open(id, wanted, loop, loop, wake);
+    }
+
+    /** Returns a cursor like {@link #open}, whose reads wait for the disk. The loop must not run on a network thread. */
+    public PartitionFetchCursor openBlocking(PartitionId id, FetchStartPosition wanted, Executor loop, Runnable wake) {
+        return open(id, wanted, loop, null, wake);
+    }
+
+    private PartitionFetchCursor open(
+            PartitionId id, FetchStartPosition wanted, Executor loop, EventLoop nonBlockingLoop, Runnable wake) {
         ReplicaRuntime partition = partitions.find(id).orElse(null);
         FetchStartPosition start = partition == null
                 ? wanted
                 : wanted.pastExpiredGap(partition.gaps(), partition.view().logStartOffset());
-        PartitionFetchCursor cursor = new PartitionFetchCursor(partition, start, leaderLookup, source, loop, wake);
+        PartitionFetchCursor cursor =
+                new PartitionFetchCursor(partition, start, leaderLookup, source, loop, nonBlockingLoop, wake);
         if (partition == null) {
             PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(id);
             cursor.refuse(notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch());

@@ -341,7 +341,7 @@ final class CombinedBroker {
     }
 
     CompletableFuture<Fetched> fetch(PartitionId partition, FetchStartPosition start) {
-        return Fetched.by(reader, partition, start, process::serve);
+        return Fetched.by(reader, partition, start, process.fetchLoop());
     }
 
     /** The result is empty if this broker has no replica, or is busy. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
@@ -9,7 +10,6 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /**
  * The answer to one read of committed records.
@@ -28,7 +28,7 @@ record Fetched(
 
     /** Waits for the verdict and for a download, but not for new records. */
     static CompletableFuture<Fetched> by(
-            PartitionFetchCursorFactory reader, PartitionId partition, FetchStartPosition start, Executor loop) {
+            PartitionFetchCursorFactory reader, PartitionId partition, FetchStartPosition start, EventLoop loop) {
         Read read = new Read(start);
         read.cursor = reader.open(partition, start, loop, read::proceed);
         read.proceed();

@@ -135,7 +135,7 @@ final class DamagedBroker {
         return reader.open(
                 DamagedCluster.EVENTS,
                 new FetchStartPosition(offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED, ""),
-                process::serve,
+                process.fetchLoop(),
                 () -> {});
     }
 
