@@ -214,8 +214,11 @@ final class BrokerArchitectureTest {
 
     // ---- habits
 
+    /** The one exception needs two classes that gRPC keeps private. */
     @ArchTest
     static final ArchRule NOTHING_IS_LOADED_BY_NAME = noClasses()
+            .that()
+            .doNotHaveSimpleName("GrpcFrameBufferList")
             .should()
             .callMethod(Class.class, "forName", String.class)
             .orShould()

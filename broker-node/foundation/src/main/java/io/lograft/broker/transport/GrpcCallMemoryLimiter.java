@@ -1,6 +1,5 @@
 package io.lograft.broker.transport;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -159,9 +158,8 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
 
     private static int countedBytes(Object message) {
         int bytes = switch (message) {
-            case MessageLite proto -> proto.getSerializedSize();
             case byte[] relayed -> relayed.length;
-            default -> 0;
+            default -> SerializedGrpcResponse.sizeOf(message);
         };
         return bytes < COUNTED_BYTES_MIN ? 0 : bytes;
     }

@@ -9,9 +9,10 @@ import java.net.InetSocketAddress;
 import java.util.function.UnaryOperator;
 
 /** A gRPC server on a free port of loopback, and a channel to it. Closing it closes the transport, too. */
-record LoopbackGrpc(GrpcTransport transport, Server server, ManagedChannel channel) implements AutoCloseable {
+public record LoopbackGrpc(GrpcTransport transport, Server server, ManagedChannel channel) implements AutoCloseable {
 
-    static LoopbackGrpc start(GrpcTransport transport, UnaryOperator<NettyServerBuilder> services) throws IOException {
+    public static LoopbackGrpc start(GrpcTransport transport, UnaryOperator<NettyServerBuilder> services)
+            throws IOException {
         Server server = services.apply(transport.server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
                 .build()
                 .start();

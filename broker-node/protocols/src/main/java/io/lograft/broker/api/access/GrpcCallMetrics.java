@@ -1,12 +1,12 @@
 package io.lograft.broker.api.access;
 
-import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
+import io.lograft.broker.transport.SerializedGrpcResponse;
 import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientSoftware;
 import io.lograft.broker.usage.ClientUsageKey;
@@ -95,7 +95,7 @@ final class GrpcCallMetrics {
 
     /** Returns the serialized size, or 0 for a request that could not be decoded. */
     private static int sizeOf(Object message) {
-        return message instanceof Message decoded ? decoded.getSerializedSize() : 0;
+        return SerializedGrpcResponse.sizeOf(message);
     }
 
     /** Records the duration and the error of a call that the broker ends. */

@@ -10,6 +10,7 @@ import io.lograft.broker.access.AuditLogger;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.transport.SerializedGrpcResponse;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -183,7 +184,7 @@ final class RpcAccessRule<Q, R> {
     R prepareResponse(AuthorizationContext<R> call, R served) {
         Caller caller = call.caller();
         if (returnsRecords()) {
-            caller.charge(quota, ((Message) served).getSerializedSize());
+            caller.charge(quota, SerializedGrpcResponse.sizeOf(served));
         }
         R response = call.transformResponse(served);
         return caller.authorizer().isEnforcing() && !caller.identity().isBroker()

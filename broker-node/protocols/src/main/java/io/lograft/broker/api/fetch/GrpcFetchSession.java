@@ -14,6 +14,7 @@ import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.SerializedGrpcResponse;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -63,7 +64,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
 
     private final Environment environment;
     private final EventLoop loop;
-    private final ServerCallStreamObserver<FetchResponse> observer;
+    private final ServerCallStreamObserver<Object> observer;
     private final Optional<Caller> caller = GrpcCallerContext.current();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     /** The partitions whose cursors have signalled a change since the last pump. */
@@ -85,7 +86,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     private int partitionBytesMax;
     private boolean isClosed;
 
-    GrpcFetchSession(Environment environment, EventLoop loop, ServerCallStreamObserver<FetchResponse> observer) {
+    GrpcFetchSession(Environment environment, EventLoop loop, ServerCallStreamObserver<Object> observer) {
         this.environment = environment;
         this.loop = loop;
         this.observer = observer;
@@ -353,39 +354,62 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     private boolean push(GrpcFetchSessionPartition state) {
         PartitionFetchCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
-        ByteString records = read(cursor, bytesMax);
+        FetchBufferPool.Loan loan = environment.reader().buffers().loan();
+        PartitionFetchCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
         if (cursor.isWaitingForDisk()) {
             atDisk = state;
         }
-        if (records.isEmpty()) {
+        List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
+        int sizeBytes = 0;
+        boolean isOffHeap = false;
+        for (ByteBuffer slice : slices) {
+            sizeBytes += slice.remaining();
+            isOffHeap |= slice.isDirect();
+        }
+        if (sizeBytes == 0) {
+            loan.close();
             return false;
         }
         // The client returns credit only for the bytes that it gets.
-        creditBytes -= records.size();
-        cursor.countSent(records.size());
-        environment.metrics().fetched(records.size());
-        add(FetchedPartition.newBuilder()
+        creditBytes -= sizeBytes;
+        cursor.countSent(sizeBytes);
+        environment.metrics().fetched(sizeBytes);
+        FetchedPartition.Builder partition = FetchedPartition.newBuilder()
                 .setTopicId(state.request().getTopicId())
                 .setPartition(state.id().partition())
                 .setNumber(state.request().getNumber())
                 .setHighWatermark(cursor.limit())
                 .setLogStartOffset(cursor.logStartOffset())
-                .setLeaderEpoch(cursor.leaderEpoch())
-                .setRecords(records)
-                .build());
+                .setLeaderEpoch(cursor.leaderEpoch());
+        if (isOffHeap && sizeBytes >= SHARED_BYTES_MAX) {
+            sendFromCache(FetchResponseSerializer.serialize(partition.build(), slices, sizeBytes), loan);
+        } else {
+            partition.setRecords(onHeap(slices));
+            loan.close();
+            add(partition.build());
+        }
         return true;
     }
 
-    /**
-     * Reads one chunk. A large chunk may use a reused buffer, because gRPC copies it before this thread reads the next
-     * one.
-     */
-    private ByteString read(PartitionFetchCursor cursor, int bytesMax) {
-        try (FetchBufferPool.Loan loan = environment.reader().buffers().loan()) {
-            PartitionFetchCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
-            List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
-            return BatchHeapCopier.of(slices, SHARED_BYTES_MAX);
+    /** Sends a response whose records are in the read cache. The loan ends once gRPC no longer needs them. */
+    private void sendFromCache(List<ByteBuffer> parts, FetchBufferPool.Loan loan) {
+        sendUnsent();
+        SerializedGrpcResponse.Delivery delivery =
+                environment.reader().buffers().isMostlyLent()
+                        ? SerializedGrpcResponse.Delivery.COPY
+                        : SerializedGrpcResponse.Delivery.LEND;
+        try (SerializedGrpcResponse response = new SerializedGrpcResponse(parts, delivery, loan::close)) {
+            observer.onNext(response);
         }
+    }
+
+    /** Concatenates the slices. Those of the read cache are copied, so the result outlasts their loan. */
+    private static ByteString onHeap(List<ByteBuffer> slices) {
+        ByteString records = ByteString.EMPTY;
+        for (ByteBuffer slice : slices) {
+            records = records.concat(slice.isDirect() ? ByteString.copyFrom(slice.duplicate()) : WireBytes.give(slice));
+        }
+        return records;
     }
 
     private void close() {

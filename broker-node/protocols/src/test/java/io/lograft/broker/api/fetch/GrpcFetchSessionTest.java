@@ -257,11 +257,11 @@ final class GrpcFetchSessionTest {
     }
 
     /** Takes all that it is sent. */
-    private final class ReadyClient extends ServerCallStreamObserver<FetchResponse> {
+    private final class ReadyClient extends ServerCallStreamObserver<Object> {
         @Override
-        public void onNext(FetchResponse response) {
+        public void onNext(Object response) {
             responseCount++;
-            received.addAll(response.getPartitionsList());
+            received.addAll(((FetchResponse) response).getPartitionsList());
         }
 
         @Override

@@ -12,8 +12,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class FetchBufferPool {
     private final SegmentReadCache cache;
+    private final long bytesMax;
 
     public FetchBufferPool(long bytesMax) {
+        this.bytesMax = bytesMax;
         cache = new SegmentReadCache(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
@@ -32,6 +34,14 @@ public final class FetchBufferPool {
     /** The size of the memory that loans hold. */
     public long lentBytes() {
         return cache.lentBytes();
+    }
+
+    /**
+     * Returns true if loans hold more than half of the cache. A response that may stay unread should then copy its
+     * records, so that stuck consumers leave the rest to those that read.
+     */
+    public boolean isMostlyLent() {
+        return lentBytes() > bytesMax / 2;
     }
 
     public void reportTo(BrokerMetrics metrics) {
