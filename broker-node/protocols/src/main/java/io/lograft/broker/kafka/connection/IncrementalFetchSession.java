@@ -1,13 +1,21 @@
 package io.lograft.broker.kafka.connection;
 
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.kafka.connection.FetchSessionPartition.Key;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -22,7 +30,11 @@ import org.apache.kafka.common.protocol.Errors;
  * has changed, and gets only those with changes. The session ends with its connection, and a client that uses its id
  * afterwards must start a new one.
  *
- * <p>Owned by: the request that is being served; a connection has one fetch at a time.
+ * <p>A partition that is read to its end is <i>idle</i>: the session keeps its cursor, and requests do not look at it. It
+ * is <i>active</i> again once that cursor is woken, the client changes its position, or the {@link Conditions} change. A
+ * request authorizes and opens each active partition, as if it had no session.
+ *
+ * <p>Owned by: the connection's fetch loop; a connection has one fetch at a time.
  */
 public final class IncrementalFetchSession {
     /** The session id of sessionless requests and responses. */
@@ -31,11 +43,27 @@ public final class IncrementalFetchSession {
     private static final int FIRST_EPOCH = 0;
     private static final int LAST_EPOCH = -1;
 
+    /** A client that pauses loses its cursors after one or two such periods, because a follower counts them as readers. */
+    static final long EXPIRY_CHECK_MS = 5_000;
+
     /** Limits the memory of a connection. A client with more partitions must send full fetch requests. */
     private final int partitionsMax;
 
-    /** In the order in which they are read; those that had records go to the end. */
-    private final Map<Key, CachedPartition> cachedPartitions = new LinkedHashMap<>();
+    private final Map<Key, FetchSessionPartition> cachedPartitions = new LinkedHashMap<>();
+
+    /** In the order in which they are read; those that had records go to the end. Without a session, the request's. */
+    private final Set<FetchSessionPartition> active = new LinkedHashSet<>();
+
+    private final Queue<FetchSessionPartition> woken = new ConcurrentLinkedQueue<>();
+
+    /** Wakes the request that is being served. Null between two requests. */
+    private volatile Runnable onWoken;
+
+    /** Null while no cursor is kept. */
+    private Conditions conditions;
+
+    private boolean isExpiryScheduled;
+    private boolean isUsedLately;
 
     private int id = NO_SESSION;
     private int epoch;
@@ -53,37 +81,19 @@ public final class IncrementalFetchSession {
         IDS
     }
 
-    /** A partition as the client names it: by the name of the topic or, in newer versions, by its id. */
-    private record Key(String topic, Uuid topicId, int partition) {}
-
-    /** A partition's fetch parameters, and the state last sent to the client. */
-    private static final class CachedPartition {
-        private FetchPartition requested;
-        private long highWatermark = -1;
-        private long lastStableOffset = -1;
-        private long logStartOffset = -1;
-        private boolean hasFailed;
-
-        private CachedPartition(FetchPartition requested) {
-            this.requested = requested;
-        }
-
-        private boolean hasChanged(PartitionData result) {
-            return result.errorCode() != 0
-                    || hasFailed
-                    || result.divergingEpoch().epoch() >= 0
-                    || result.preferredReadReplica() >= 0
-                    || result.records().sizeInBytes() > 0
-                    || result.highWatermark() != highWatermark
-                    || result.lastStableOffset() != lastStableOffset
-                    || result.logStartOffset() != logStartOffset;
-        }
-
-        private void recordSent(PartitionData result) {
-            hasFailed = result.errorCode() != 0;
-            highWatermark = result.highWatermark();
-            lastStableOffset = result.lastStableOffset();
-            logStartOffset = result.logStartOffset();
+    /**
+     * What decides a partition's result besides its replica and its position.
+     *
+     * @param image has the rights, the topics' names and the brokers' racks
+     */
+    public record Conditions(ClusterImage image, CallerIdentity caller, String rack, byte isolation, short version) {
+        @SuppressWarnings("ReferenceEquality") // Each change makes a new image, and comparing two would take long.
+        private boolean areSameAs(Conditions other) {
+            return image == other.image
+                    && caller.equals(other.caller)
+                    && rack.equals(other.rack)
+                    && isolation == other.isolation
+                    && version == other.version;
         }
     }
 
@@ -91,14 +101,13 @@ public final class IncrementalFetchSession {
     public Errors begin(FetchRequestData request, Naming requestNaming) {
         isIncremental = request.sessionEpoch() != FIRST_EPOCH && request.sessionEpoch() != LAST_EPOCH;
         if (!isIncremental) {
-            cachedPartitions.clear();
-            id = NO_SESSION;
+            close();
             if (request.sessionEpoch() == FIRST_EPOCH && count(request) <= partitionsMax && !hasOverlongName(request)) {
                 id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
                 epoch = 1;
                 naming = requestNaming;
-                add(request.topics());
             }
+            add(request.topics());
             return Errors.NONE;
         }
         if (request.sessionId() != id || id == NO_SESSION) {
@@ -113,14 +122,12 @@ public final class IncrementalFetchSession {
         }
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
-            topic.partitions()
-                    .forEach(partition -> cachedPartitions.remove(new Key(topic.topic(), topic.topicId(), partition)));
+            topic.partitions().forEach(partition -> forget(new Key(topic.topic(), topic.topicId(), partition)));
         }
         add(request.topics());
         if (cachedPartitions.size() > partitionsMax || hasOverlongName(request)) {
             // The client retries with a full fetch, and gets no session for this many partitions.
-            cachedPartitions.clear();
-            id = NO_SESSION;
+            close();
             return Errors.FETCH_SESSION_ID_NOT_FOUND;
         }
         return Errors.NONE;
@@ -140,40 +147,147 @@ public final class IncrementalFetchSession {
     private void add(List<FetchTopic> topics) {
         for (FetchTopic topic : topics) {
             for (FetchPartition requested : topic.partitions()) {
-                cachedPartitions.computeIfAbsent(
-                                new Key(topic.topic(), topic.topicId(), requested.partition()),
-                                key -> new CachedPartition(requested))
-                        .requested = requested;
+                Key key = new Key(topic.topic(), topic.topicId(), requested.partition());
+                FetchSessionPartition partition = isIncremental ? cachedPartitions.get(key) : null;
+                if (partition == null) {
+                    partition = new FetchSessionPartition(this, key);
+                }
+                if (id != NO_SESSION) {
+                    cachedPartitions.put(key, partition);
+                }
+                partition.request(requested);
+                activate(partition);
             }
         }
     }
 
-    /** The partitions to read for a request that has begun. */
-    public List<FetchTopic> topics(FetchRequestData request) {
-        if (!isIncremental) {
-            return request.topics();
+    private void forget(Key key) {
+        FetchSessionPartition forgotten = cachedPartitions.remove(key);
+        if (forgotten != null) {
+            forgotten.endIdle();
+            active.remove(forgotten);
         }
-        List<FetchTopic> topics = new ArrayList<>();
-        cachedPartitions.forEach((key, cached) -> {
-            FetchTopic last = topics.isEmpty() ? null : topics.getLast();
-            if (last == null
-                    || !last.topic().equals(key.topic())
-                    || !last.topicId().equals(key.topicId())) {
-                last = new FetchTopic()
-                        .setTopic(key.topic())
-                        .setTopicId(key.topicId())
-                        .setPartitions(new ArrayList<>());
-                topics.add(last);
+    }
+
+    private void activate(FetchSessionPartition partition) {
+        partition.endIdle();
+        active.add(partition);
+    }
+
+    private void activateAll() {
+        cachedPartitions.values().forEach(this::activate);
+        conditions = null;
+    }
+
+    /**
+     * Prepares the {@link #active} partitions for a request that has begun.
+     *
+     * @param wake runs, on any thread, when {@link #takeWoken} has more, until the request's {@link #end}
+     */
+    public void serve(Conditions now, Runnable wake) {
+        if (conditions != null && !conditions.areSameAs(now)) {
+            activateAll();
+        }
+        conditions = now;
+        onWoken = wake;
+        takeWoken();
+    }
+
+    public List<FetchSessionPartition> active() {
+        return List.copyOf(active);
+    }
+
+    public boolean hasPartitions() {
+        return !active.isEmpty() || !cachedPartitions.isEmpty();
+    }
+
+    void addWoken(FetchSessionPartition partition) {
+        woken.add(partition);
+    }
+
+    void wakeRequest() {
+        Runnable wake = onWoken;
+        if (wake != null) {
+            wake.run();
+        }
+    }
+
+    public boolean hasWoken() {
+        return !woken.isEmpty();
+    }
+
+    /** Returns the partitions whose cursors have changed since they were polled, and makes them active. */
+    public List<FetchSessionPartition> takeWoken() {
+        List<FetchSessionPartition> taken = new ArrayList<>();
+        for (FetchSessionPartition partition = woken.poll(); partition != null; partition = woken.poll()) {
+            if (partition.isWoken() && (partition.isIdle() || active.contains(partition))) {
+                activate(partition);
+                taken.add(partition);
             }
-            last.partitions().add(cached.requested);
-        });
-        return topics;
+        }
+        return taken;
+    }
+
+    /** Makes a partition idle if its cursor has nothing to tell. Returns false if the caller must close the cursor. */
+    public boolean tryKeep(FetchSessionPartition partition, PartitionFetchCursor cursor, EventLoop loop) {
+        if (!isCached(partition)) {
+            return false;
+        }
+        cursor.watch();
+        if (!cursor.isUpToDate()) {
+            return false;
+        }
+        partition.beginIdle(cursor);
+        active.remove(partition);
+        scheduleExpiry(loop);
+        return true;
+    }
+
+    /** Of a partition that a full request names twice, only the last is in the session. */
+    private boolean isCached(FetchSessionPartition partition) {
+        return partition.equals(cachedPartitions.get(partition.key()));
+    }
+
+    private void scheduleExpiry(EventLoop loop) {
+        if (!isExpiryScheduled) {
+            isExpiryScheduled = true;
+            loop.schedule(EXPIRY_CHECK_MS, () -> expireIfUnused(loop));
+        }
+    }
+
+    private void expireIfUnused(EventLoop loop) {
+        isExpiryScheduled = false;
+        if (isUsedLately || onWoken != null) {
+            isUsedLately = false;
+            scheduleExpiry(loop);
+        } else {
+            activateAll();
+        }
+    }
+
+    /** Ends the session, and closes its cursors. */
+    public void close() {
+        cachedPartitions.values().forEach(FetchSessionPartition::endIdle);
+        cachedPartitions.clear();
+        active.clear();
+        woken.clear();
+        id = NO_SESSION;
+        conditions = null;
+        onWoken = null;
     }
 
     /** Sets the session id, and removes unchanged partitions from the response. */
     public void end(FetchResponseData response) {
         response.setSessionId(id);
+        onWoken = null;
+        isUsedLately = true;
+        active.removeIf(partition -> !isCached(partition));
+        if (active.size() == cachedPartitions.size()) {
+            // An old image of the metadata must not stay in the heap.
+            conditions = null;
+        }
         if (id == NO_SESSION) {
+            woken.clear();
             return;
         }
         for (Iterator<FetchableTopicResponse> topics = response.responses().iterator(); topics.hasNext(); ) {
@@ -188,14 +302,14 @@ public final class IncrementalFetchSession {
     }
 
     private boolean includeAndRecord(Key key, PartitionData result) {
-        CachedPartition cached = cachedPartitions.get(key);
+        FetchSessionPartition cached = cachedPartitions.get(key);
         if (isIncremental && !cached.hasChanged(result)) {
             return false;
         }
         cached.recordSent(result);
         if (result.records().sizeInBytes() > 0) {
-            cachedPartitions.remove(key);
-            cachedPartitions.put(key, cached);
+            active.remove(cached);
+            activate(cached);
         }
         return true;
     }

@@ -2,10 +2,12 @@ package io.lograft.broker.kafka.fetch;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.kafka.connection.FetchResponseRecords;
+import io.lograft.broker.kafka.connection.FetchSessionPartition;
 import io.lograft.broker.kafka.connection.IncrementalFetchSession;
 import io.lograft.broker.kafka.connection.IncrementalFetchSession.Naming;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
@@ -23,15 +25,16 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
@@ -65,11 +68,16 @@ final class DelayedFetch {
     private final TenantFairSharePool.Lease lease;
     private final Release release;
     private final FetchResponseData response = new FetchResponseData();
-    private final List<Position> positions = new ArrayList<>();
+    private final Map<FetchSessionPartition, Position> positions = new LinkedHashMap<>();
     private final AtomicBoolean isCheckQueued = new AtomicBoolean();
 
     /** The positions that the present pass has yet to read. A pass stops while the disk reads for the first of them. */
-    private final Deque<Position> unread = new ArrayDeque<>();
+    private final SequencedSet<Position> unread = new LinkedHashSet<>();
+
+    private final List<Position> unwatched = new ArrayList<>();
+
+    /** Why the client may not read the last topic of the response. */
+    private Optional<Failure> topicDenial = Optional.empty();
 
     private int bytesRead;
     /** Whether a partition has more records than fit in this response, so that waiting would only slow the consumer. */
@@ -86,26 +94,19 @@ final class DelayedFetch {
     private static final class Position {
         final PartitionId id;
         final PartitionFetchCursor cursor;
-        /** Whether the cursor has changed since it was last polled. */
-        final AtomicBoolean isWoken;
-
+        final FetchSessionPartition partition;
         final PartitionData result;
         final List<ByteBuffer> slices = new ArrayList<>();
         AbortedBatches aborted = AbortedBatches.NONE;
         int bytes;
         int bytesLeft;
 
-        Position(
-                PartitionId id,
-                PartitionFetchCursor cursor,
-                AtomicBoolean isWoken,
-                PartitionData result,
-                FetchPartition requested) {
-            this.isWoken = isWoken;
+        Position(PartitionId id, PartitionFetchCursor cursor, FetchSessionPartition partition, PartitionData result) {
+            this.partition = partition;
             this.id = id;
             this.cursor = cursor;
             this.result = result;
-            this.bytesLeft = requested.partitionMaxBytes();
+            this.bytesLeft = partition.requested().partitionMaxBytes();
         }
     }
 
@@ -132,33 +133,50 @@ final class DelayedFetch {
             call.respond(response.setErrorCode(refusal.code()));
             return;
         }
-        for (FetchTopic topic : session.topics(request)) {
-            FetchableTopicResponse result =
-                    new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
-            response.responses().add(result);
-            Optional<Failure> denial = KafkaRequestAuthorizer.authorizeTopic(
-                    call.caller(), Operation.READ, topic.topic(), topic.topicId());
-            for (FetchPartition requested : topic.partitions()) {
-                PartitionData partition = new PartitionData()
-                        .setPartitionIndex(requested.partition())
-                        .setHighWatermark(-1)
-                        .setRecords(FetchResponseRecords.NONE);
-                result.partitions().add(partition);
-                if (denial.isPresent()) {
-                    fail(partition, denial.get().code(), Optional.empty(), -1);
-                    continue;
-                }
-                begin(
-                        environment.cluster().partition(topic.topic(), topic.topicId(), requested.partition()),
-                        requested,
-                        partition);
-            }
-        }
-        isWaitOver = request.maxWaitMs() <= 0 || response.responses().isEmpty();
+        Caller caller = call.caller();
+        session.serve(
+                new IncrementalFetchSession.Conditions(
+                        caller.authorizer().image(),
+                        caller.identity(),
+                        request.rackId(),
+                        request.isolationLevel(),
+                        call.version()),
+                this::wake);
+        session.active().forEach(this::open);
+        isWaitOver = request.maxWaitMs() <= 0 || !session.hasPartitions();
         tryComplete();
     }
 
-    private void begin(PartitionId id, FetchPartition requested, PartitionData result) {
+    /** Adds a partition to the response, and to the present pass if the client may read it. */
+    private void open(FetchSessionPartition partition) {
+        FetchSessionPartition.Key key = partition.key();
+        PartitionData result = new PartitionData()
+                .setPartitionIndex(key.partition())
+                .setHighWatermark(-1)
+                .setRecords(FetchResponseRecords.NONE);
+        topicOf(key).partitions().add(result);
+        if (topicDenial.isPresent()) {
+            fail(result, topicDenial.get().code(), Optional.empty(), -1);
+        } else {
+            openCursor(environment.cluster().partition(key.topic(), key.topicId(), key.partition()), partition, result);
+        }
+    }
+
+    /** Returns the last topic of the response, after adding and authorizing it if the partition is of another one. */
+    private FetchableTopicResponse topicOf(FetchSessionPartition.Key key) {
+        List<FetchableTopicResponse> topics = response.responses();
+        if (topics.isEmpty()
+                || !topics.getLast().topic().equals(key.topic())
+                || !topics.getLast().topicId().equals(key.topicId())) {
+            topics.add(new FetchableTopicResponse().setTopic(key.topic()).setTopicId(key.topicId()));
+            topicDenial =
+                    KafkaRequestAuthorizer.authorizeTopic(call.caller(), Operation.READ, key.topic(), key.topicId());
+        }
+        return topics.getLast();
+    }
+
+    private void openCursor(PartitionId id, FetchSessionPartition partition, PartitionData result) {
+        FetchPartition requested = partition.requested();
         FetchStartPosition start = new FetchStartPosition(
                 requested.fetchOffset(),
                 requested.currentLeaderEpoch(),
@@ -177,12 +195,11 @@ final class DelayedFetch {
                             .isPresent())
                     .ifPresent(follower -> result.setPreferredReadReplica(follower.value()));
         }
-        AtomicBoolean isWoken = new AtomicBoolean(true);
-        PartitionFetchCursor cursor = environment.reader().open(id, start, loop, () -> {
-            isWoken.set(true);
-            wake();
-        });
-        positions.add(new Position(id, cursor, isWoken, result, requested));
+        Position position =
+                new Position(id, environment.reader().open(id, start, loop, partition::wake), partition, result);
+        positions.put(partition, position);
+        unread.add(position);
+        unwatched.add(position);
     }
 
     private void fail(PartitionData result, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
@@ -222,27 +239,46 @@ final class DelayedFetch {
 
     private void tryComplete() {
         isCheckQueued.set(false);
-        if (isEnded || !areAllValidated()) {
+        if (isEnded) {
             return;
         }
-        boolean isResumed = !unread.isEmpty();
-        if (!isResumed) {
-            positions.stream().filter(position -> position.isWoken.get()).forEach(unread::add);
+        if (unread.isEmpty()) {
+            session.takeWoken().forEach(this::addToPass);
         }
-        if (!continuePass()) {
+        if (!areAllValidated() || !continuePass()) {
             return;
         }
         if (bytesRead >= request.minBytes() || isFull || hasFailure || isWaitOver) {
             respond();
-        } else if (timer == null) {
-            positions.forEach(position -> position.cursor.watch());
+        } else {
+            awaitChanges();
+        }
+    }
+
+    private void addToPass(FetchSessionPartition partition) {
+        Position position = positions.get(partition);
+        if (position == null) {
+            open(partition);
+        } else {
+            unread.add(position);
+        }
+    }
+
+    private void awaitChanges() {
+        if (timer == null) {
             timer = loop.schedule(request.maxWaitMs(), this::endWait);
             call.blockingOthers().thenRun(() -> loop.execute(this::endWait));
-            // Records that were committed before the watch began have not woken this fetch.
-            positions.forEach(position -> position.isWoken.set(true));
-            wake();
-        } else if (isResumed) {
-            // Other partitions may have changed while the disk was reading.
+        }
+        for (Position position : unwatched) {
+            position.cursor.watch();
+            if (!position.cursor.isUpToDate()) {
+                // Records that were committed before the watch began have not woken this fetch.
+                position.partition.wake();
+            }
+        }
+        unwatched.clear();
+        if (session.hasWoken()) {
+            // Partitions may have changed while the pass was waiting.
             wake();
         }
     }
@@ -253,7 +289,7 @@ final class DelayedFetch {
         long diskTimeNs = 0;
         while (!unread.isEmpty() && !unread.getFirst().cursor.isWaitingForDisk()) {
             Position position = unread.getFirst();
-            position.isWoken.set(false);
+            position.partition.polling();
             read(position);
             diskTimeNs += position.cursor.takeDiskTimeNs();
             if (!position.cursor.isWaitingForDisk()) {
@@ -265,11 +301,14 @@ final class DelayedFetch {
     }
 
     private void endWait() {
+        if (isEnded) {
+            return;
+        }
         isWaitOver = true;
         // A partition that got no memory may get some now.
-        positions.stream()
+        positions.values().stream()
                 .filter(position -> position.cursor.isBehind())
-                .forEach(position -> position.isWoken.set(true));
+                .forEach(unread::add);
         tryComplete();
     }
 
@@ -278,7 +317,7 @@ final class DelayedFetch {
      * client's maximum wait.
      */
     private boolean areAllValidated() {
-        for (Position position : positions) {
+        for (Position position : unread) {
             if (!position.cursor.isValidated()) {
                 return false;
             }
@@ -383,7 +422,7 @@ final class DelayedFetch {
     private void respond() {
         end();
         int bytes = 0;
-        for (Position position : positions) {
+        for (Position position : positions.values()) {
             if (position.bytes > 0 && timer != null) {
                 // The permission may have been revoked while the fetch waited.
                 call.caller()
@@ -397,6 +436,12 @@ final class DelayedFetch {
                 }
                 bytes += position.bytes;
                 position.cursor.countSent(position.bytes);
+            }
+            boolean isQuiet = position.bytes == 0
+                    && position.result.errorCode() == 0
+                    && position.result.preferredReadReplica() < 0;
+            if (!isQuiet || !session.tryKeep(position.partition, position.cursor, loop)) {
+                position.cursor.close();
             }
         }
         environment.metrics().fetched(bytes);
@@ -425,8 +470,13 @@ final class DelayedFetch {
             if (timer != null) {
                 timer.cancel();
             }
-            positions.forEach(position -> position.cursor.close());
         }
+    }
+
+    /** Ends a fetch whose connection has ended. */
+    private void cancel() {
+        end();
+        positions.values().forEach(position -> position.cursor.close());
     }
 
     /**
@@ -450,7 +500,7 @@ final class DelayedFetch {
         void schedule() {
             loop.execute(() -> {
                 if (unended != null) {
-                    unended.end();
+                    unended.cancel();
                 }
                 loan.close();
                 lease.close();

@@ -33,7 +33,7 @@ public final class FetchHandler implements KafkaRequestHandler {
 
     @Override
     public void handle(KafkaRequestContext call) {
-        EventLoop loop = call.connection().fetchLoop(() -> loops.loopFor(connections.getAndIncrement()));
+        EventLoop loop = call.connection().fetchLoop(() -> assignLoop(call.connection()));
         loop.execute(() -> {
             try {
                 new DelayedFetch(environment, call, loop).begin();
@@ -42,5 +42,11 @@ public final class FetchHandler implements KafkaRequestHandler {
                 call.connection().fail(failed);
             }
         });
+    }
+
+    private EventLoop assignLoop(KafkaRequestContext.Connection connection) {
+        EventLoop loop = loops.loopFor(connections.getAndIncrement());
+        var unused = connection.ended().thenRunAsync(connection.fetchSession()::close, loop);
+        return loop;
     }
 }

@@ -2,11 +2,19 @@ package io.lograft.broker.kafka.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.broker.kafka.connection.IncrementalFetchSession.Conditions;
 import io.lograft.broker.kafka.connection.IncrementalFetchSession.Naming;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchStartPosition;
+import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.model.TopicId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Arrays;
 import java.util.List;
@@ -52,6 +60,72 @@ final class IncrementalFetchSessionTest {
         assertThat(fetch(first.sessionId(), 3, at(0, 6)).responses()).isEmpty();
         assertThat(only(fetch(first.sessionId(), 4, at(0, 4))).records().sizeInBytes())
                 .isPositive();
+    }
+
+    @Test
+    void aPartitionThatIsReadToItsEndIsLeftAloneUntilItsRecordsWakeAWaitingFetch() {
+        int id = fetch(0, 0, at(0, 4)).sessionId();
+        short version = ApiKeys.FETCH.latestVersion(false);
+        broker.send(
+                client,
+                SampleRequests.frame(
+                        ApiKeys.FETCH, version, request(id, 1).setMinBytes(1).setMaxWaitMs(60_000)));
+        assertThat(client.outboundMessages()).isEmpty();
+        assertThat(client.pipeline().get(KafkaConnection.class).fetchSession().active())
+                .isEmpty();
+
+        broker.ask(ApiKeys.PRODUCE, SampleRequests.of(ApiKeys.PRODUCE, ApiKeys.PRODUCE.latestVersion()));
+        broker.settle(client);
+
+        PartitionData news = only((FetchResponseData) ServedBroker.answer(client, ApiKeys.FETCH, version));
+        assertThat(news.records().sizeInBytes()).isPositive();
+    }
+
+    @Test
+    void anIdlePartitionTellsOfANewLeaderEpoch() {
+        FetchRequestData position = at(0, 4);
+        position.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(FuzzedBroker.LEADER_EPOCH);
+        int id = fetch(0, 0, position).sessionId();
+
+        broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
+
+        assertThat(only(fetch(id, 1)).errorCode()).isEqualTo(Errors.FENCED_LEADER_EPOCH.code());
+    }
+
+    @Test
+    void anIdlePartitionIsCheckedAgainAfterNewMetadataOrAPauseOfItsClient() {
+        try (FuzzedBroker replicas = new FuzzedBroker()) {
+            IncrementalFetchSession session = new IncrementalFetchSession(2);
+            ManualLoop time = new ManualLoop();
+            int id = begin(session, 0, 0, at(0, 4));
+            assertThat(openedBy(session, id, 1, replicas, time)).isOne();
+            assertThat(openedBy(session, id, 2, replicas, time)).isZero();
+
+            broker.metadata().topic(new TopicId(9, 9), "other", 1);
+            assertThat(openedBy(session, id, 3, replicas, time)).isOne();
+            time.pass(IncrementalFetchSession.EXPIRY_CHECK_MS);
+            assertThat(openedBy(session, id, 4, replicas, time)).isZero();
+
+            time.pass(2 * IncrementalFetchSession.EXPIRY_CHECK_MS);
+            assertThat(openedBy(session, id, 5, replicas, time)).isOne();
+        }
+    }
+
+    /** Serves a request that changes nothing, and returns how many partitions it had to open. */
+    private int openedBy(IncrementalFetchSession session, int id, int epoch, FuzzedBroker replicas, ManualLoop time) {
+        assertThat(session.begin(request(id, epoch), Naming.IDS)).isEqualTo(Errors.NONE);
+        session.serve(
+                new Conditions(broker.metadata().image(), TestAccess.user("ann"), "", (byte) 0, (short) 17), () -> {});
+        List<FetchSessionPartition> opened = session.active();
+        for (FetchSessionPartition partition : opened) {
+            FetchStartPosition start = new FetchStartPosition(4, -1, -1, FetchStartPosition.Style.REQUEST);
+            PartitionFetchCursor cursor = replicas.reader(new NothingElse(), FetchBatchSource.LOCAL)
+                    .open(FuzzedBroker.LED, start, time.loop(), partition::wake);
+            assertThat(cursor.poll()).isFalse();
+            assertThat(session.tryKeep(partition, cursor, time.loop())).isTrue();
+        }
+        session.end(new FetchResponseData());
+        return opened.size();
     }
 
     @Test

@@ -150,6 +150,11 @@ public final class PartitionFetchCursor implements AutoCloseable {
         return offset < limit();
     }
 
+    /** Returns true if the cursor has read all records, and the replica has not changed since the last poll. */
+    public boolean isUpToDate() {
+        return phase == Phase.READING && !isBehind() && view.equals(partition.view());
+    }
+
     /** Returns the end offset for this reader, as of the last poll. */
     public long limit() {
         return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
