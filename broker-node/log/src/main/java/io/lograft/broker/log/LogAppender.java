@@ -29,6 +29,9 @@ final class LogAppender {
     private final LogFlushTracker flushTracker;
     private boolean hasFollowerReaders;
 
+    /** Whether the tail cache has its batches only for the journal, as on a follower without consumers. */
+    private boolean isCachingForJournal;
+
     LogAppender(TopicPartition name, PartitionLogState contents) {
         this.name = name;
         this.contents = contents;
@@ -57,6 +60,7 @@ final class LogAppender {
         RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
         contents.active().write(batch.duplicate(), nowMs);
         contents.recordBatch(placed, batch, batch.position(), nowMs);
+        isCachingForJournal = false;
         contents.tail().append(new LogTailCache.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
         contents.publish();
         return AppendResult.Appended.of(List.of(placed), size);
@@ -86,10 +90,11 @@ final class LogAppender {
             List<BatchHeader> run =
                     StoredBatchChecks.firstThatFit(left, room, contents.active().baseOffset());
             int size = StoredBatchChecks.sizeBytes(run);
+            isCachingForJournal = !hasFollowerReaders && flushTracker.expectsJournal(contents.active(), size);
             contents.active().write(batches.slice(at, size), nowMs);
             for (BatchHeader header : run) {
                 contents.recordBatch(header, batches, at, nowMs);
-                if (hasFollowerReaders) {
+                if (hasFollowerReaders || isCachingForJournal) {
                     keepCopy(header, batches.slice(at, header.sizeBytes()), nowMs);
                 }
                 at += header.sizeBytes();
@@ -132,11 +137,20 @@ final class LogAppender {
     }
 
     private void releaseMemory() {
-        // The collector would copy batches that nothing reads from generation to generation.
-        contents.tail().clear();
+        if (!isCachingForJournal) {
+            // The collector would copy batches that nothing reads from generation to generation.
+            contents.tail().clear();
+        }
         // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
         if (!contents.config().cleanup().compacts()) {
             flushTracker.followed(contents.active());
+        }
+    }
+
+    /** Drops the cached batches that only the journal needed, after the flushed offset has risen. */
+    void flushed() {
+        if (isCachingForJournal) {
+            contents.tail().dropBelow(flushTracker.flushedOffset());
         }
     }
 

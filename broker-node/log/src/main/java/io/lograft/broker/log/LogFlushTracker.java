@@ -178,13 +178,22 @@ final class LogFlushTracker {
         return active.sizeBytes() - (active == flushedSegment ? flushedBytes : 0);
     }
 
+    /** Returns whether the journal is likely to take the unflushed bytes, once the segment has so many more. */
+    boolean expectsJournal(Segment active, int moreBytes) {
+        return link.expects(active, unflushedBytes(active) + moreBytes);
+    }
+
     /** Returns true if a closed segment is waiting for its fsync. */
     boolean hasSealed() {
         return !sealed.isEmpty();
     }
 
     PartitionFlushRound begin(
-            Segment active, EpochHistory epochs, long truncations, Optional<WriteAheadJournal> journal) {
+            Segment active,
+            EpochHistory epochs,
+            long truncations,
+            Optional<WriteAheadJournal> journal,
+            LogTailCache tail) {
         Check.that(inFlight == null, "a flush round is under way already");
         List<LogFile> toForce = new ArrayList<>();
         for (Segment segment : sealed) {
@@ -209,8 +218,8 @@ final class LogFlushTracker {
                 && unforced.isEmpty()
                 && names == durableNames
                 && (work.epochs() == null || epochs.continues(writtenEpochs));
-        Optional<JournalWrite> write =
-                journal.filter(usable -> isOnlyGrowth).flatMap(usable -> link.write(usable, active, flushedBytes));
+        Optional<JournalWrite> write = journal.filter(usable -> isOnlyGrowth)
+                .flatMap(usable -> link.write(usable, active, flushedBytes, tail));
         inFlight = new PartitionFlushRound(files, work, write, evictor.take());
         return inFlight;
     }

@@ -3,10 +3,12 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.config.LogTailCacheBudget;
 import io.lograft.broker.log.config.LogTailCacheConfig;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * Caches a log's newest batches in memory, so that caught-up followers and consumers never read the file. It is bounded
+ * Caches a log's newest batches in memory, so that caught-up followers, consumers and the journal never read the file. It is bounded
  * by size, by age, and by a budget that all logs share. Owned by the partition loop; other threads search a
  * {@link View}.
  *
@@ -97,6 +99,20 @@ final class LogTailCache {
         from = 0;
         to = 0;
         sizeBytes = 0;
+    }
+
+    /** Returns the last bytes of a log with this end, or no buffer unless they are all here as whole appends. */
+    List<ByteBuffer> last(int bytes, long logEndOffset) {
+        if (from == to || slots[to - 1].nextOffset() != logEndOffset) {
+            return List.of();
+        }
+        List<ByteBuffer> newestFirst = new ArrayList<>();
+        int missing = bytes;
+        for (int i = to - 1; i >= from && missing > 0; i--) {
+            newestFirst.add(slots[i].bytes());
+            missing -= slots[i].bytes().remaining();
+        }
+        return missing == 0 ? newestFirst.reversed() : List.of();
     }
 
     long sizeBytes() {

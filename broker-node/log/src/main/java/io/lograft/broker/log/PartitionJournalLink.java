@@ -78,14 +78,16 @@ final class PartitionJournalLink {
     }
 
     /** The segment's batches from a position on, if the journal can make them durable. */
-    Optional<JournalWrite> write(WriteAheadJournal journal, Segment active, int position) {
+    Optional<JournalWrite> write(WriteAheadJournal journal, Segment active, int position, LogTailCache tail) {
         if (marked != active) {
             return Optional.empty();
         }
         JournalEntry entry = new JournalEntry(
                 partition, mark.number(), position, active.sizeBytes() - position, active.nextOffset());
         boolean fits = isSmall(entry.sizeBytes()) && entry.storedBytes() <= journal.entriesBytesMax();
-        return fits ? Optional.of(new JournalWrite(entry, active.log())) : Optional.empty();
+        return fits
+                ? Optional.of(new JournalWrite(entry, active.log(), tail.last(entry.sizeBytes(), active.nextOffset())))
+                : Optional.empty();
     }
 
     /**
@@ -99,6 +101,11 @@ final class PartitionJournalLink {
         return journal.filter(usable -> isSmall(roundBytes))
                 .map(usable -> new Change(mark, usable.newMark(active.baseOffset()), usable))
                 .orElseGet(() -> new Change(mark, null, null));
+    }
+
+    /** Returns whether the journal is likely to take a segment's unflushed bytes, in the running round and the next. */
+    boolean expects(Segment active, int unflushedBytes) {
+        return marked == active && unflushedBytes <= 2 * ROUND_BYTES_MAX;
     }
 
     private static boolean isSmall(int roundBytes) {

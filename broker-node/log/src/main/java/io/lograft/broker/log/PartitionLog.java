@@ -573,7 +573,8 @@ public final class PartitionLog {
 
     /** Begins a flush round that may use the directory's journal. No other round may be in flight. */
     public PartitionFlushRound beginFlush(Optional<WriteAheadJournal> journal) {
-        return flushTracker.begin(contents.active(), contents.epochs(), contents.truncations(), journal);
+        return flushTracker.begin(
+                contents.active(), contents.epochs(), contents.truncations(), journal, contents.tail());
     }
 
     /**
@@ -584,6 +585,7 @@ public final class PartitionLog {
         if (!flushTracker.complete(round, contents.truncations())) {
             return false;
         }
+        appender.flushed();
         contents.publish();
         return true;
     }

@@ -16,8 +16,10 @@ import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,40 @@ final class LogJournalTest {
         for (int partition = 0; partition < 2; partition++) {
             assertThat(recover(partition).epochs()).containsExactly(new EpochStart(1, 0), new EpochStart(4, 1));
         }
+    }
+
+    @Test
+    void theJournalReadsNoSegmentOfALeaderOrOfAFollower() throws IOException {
+        PartitionLog leader = logs.get(0);
+        PartitionLog follower = logs.get(1);
+        append(List.of(leader), "second");
+        append(List.of(leader), "third");
+        for (ByteBuffer batch : leader.readFromMemory(1, 1 << 20).orElseThrow().slices()) {
+            byte[] message = Batches.bytes(batch);
+            follower.appendAsFollower(ByteBuffer.wrap(message), 1_000);
+            Arrays.fill(message, (byte) 0);
+        }
+        store.failReads(name(0) + "/00000000000000000000.log");
+        store.failReads(name(1) + "/00000000000000000000.log");
+
+        assertThat(JournalFlushes.flush(Optional.of(journal), List.of(leader, follower)))
+                .isEqualTo(2);
+
+        assertThat(journalText().split("second|third", -1)).hasSize(5);
+        assertThat(follower.readFromMemory(2, 1 << 20))
+                .as("kept by a follower without consumers")
+                .isEmpty();
+    }
+
+    @Test
+    void theJournalReadsBackWhatIsNotInMemory() throws IOException {
+        List<PartitionLog> uncached = List.of(directory.createPartition(
+                name(LOGS), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS.withTailBytesMax(0)));
+        write(uncached, "first");
+
+        assertThat(write(uncached, "second")).isOne();
+
+        assertThat(recover(LOGS).logEndOffset()).isEqualTo(2);
     }
 
     @Test
