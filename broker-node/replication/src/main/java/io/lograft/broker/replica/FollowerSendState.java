@@ -17,8 +17,11 @@ import io.lograft.broker.invariant.Check;
  * <p>Owned by: partition loop.
  */
 final class FollowerSendState {
-    /** The minimum time after the last message for which a new high watermark waits for a batch to carry it. */
-    static final long HIGH_WATERMARK_LINGER_MS = 20;
+    /**
+     * The minimum time after the last message for which a new high watermark waits for a batch to carry it. It waits at
+     * most twice as long, which bounds how far behind the high watermark of a new leader begins.
+     */
+    static final long HIGH_WATERMARK_LINGER_MS = 250;
 
     private static final long NOT_SENT = -1;
 

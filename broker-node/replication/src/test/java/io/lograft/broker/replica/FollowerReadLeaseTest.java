@@ -99,7 +99,7 @@ class FollowerReadLeaseTest {
     void theLeaderAnswersAnExpiredLease() {
         lead(FollowerReadState.PRESENT, FollowerReadState.WELCOME);
         ack(2, 0, FollowerReadState.REFUSED);
-        f.tickAt(f.nowMs + FollowerSendState.HIGH_WATERMARK_LINGER_MS);
+        f.tickAt(f.nowMs + 2 * FollowerSendState.HIGH_WATERMARK_LINGER_MS);
 
         assertThat(f.only(ReplicaEffect.AppendTo.class).follower()).isEqualTo(broker(2));
     }
@@ -121,7 +121,7 @@ class FollowerReadLeaseTest {
     private void lead(FollowerReadState second, FollowerReadState third) {
         f.leading().follow(2, 1);
         f.follow(3, 1);
-        f.tickAt(f.nowMs + FollowerSendState.HIGH_WATERMARK_LINGER_MS);
+        f.tickAt(f.nowMs + 2 * FollowerSendState.HIGH_WATERMARK_LINGER_MS);
         ack(2, 0, second);
         ack(3, 0, third);
         f.effects.clear();

@@ -40,7 +40,7 @@ class IsrPolicyTest {
     @Test
     void aFollowerWithoutStreamLeavesAfterOneSecond() {
         ReplicaFixture f = leadingWithARecordEverywhere();
-        f.tickAt(f.nowMs + FollowerSendState.HIGH_WATERMARK_LINGER_MS);
+        f.tickAt(f.nowMs + 2 * FollowerSendState.HIGH_WATERMARK_LINGER_MS);
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
         assertThat(f.replica.nextDeadlineMs()).isEqualTo(f.nowMs + 1_000);
         f.tickAt(f.nowMs + 999);

@@ -26,7 +26,7 @@ class ReplicaInvariantsTest {
         f.follow(3, 1);
         f.ack(3, 1, 1, 1);
         f.ack(2, 1, 3, 3);
-        f.tickAt(f.nowMs + 100);
+        f.tickAt(f.nowMs + 2 * FollowerSendState.HIGH_WATERMARK_LINGER_MS);
 
         assertThat(f.only(ReplicaEffect.FailReplica.class).reason())
                 .isEqualTo("a follower was sent more than the log has: 3 is greater than 1");
