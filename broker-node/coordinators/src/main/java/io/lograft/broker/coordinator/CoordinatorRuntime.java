@@ -53,6 +53,9 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     private record Hosted<S>(S shard, EventLoop loop, ReplicaRuntime partition) {}
 
     private final CoordinatorKind<Q, A> kind;
+    /** By the class of the request, so that no request builds a name. */
+    private final Map<Class<?>, Flow> flows = new ConcurrentHashMap<>();
+
     private final CoreFactory<C, A> cores;
     private final EventLoopGroup loops;
     private final BooleanSupplier isClockSound;
@@ -200,11 +203,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
 
     /** Each type of request is a flow of its own, because heartbeats succeed while commits cannot be stored. */
     private void track(UnservedRequestTracker tracker, Q request, CompletableFuture<A> reply) {
-        Flow flow = switch (kind.topic()) {
-            case OFFSETS -> new Flow(Problem.GROUPS_FAILING, typeOf(request) + " requests of groups");
-            case TRANSACTIONS -> new Flow(Problem.TRANSACTIONS_FAILING, typeOf(request) + " requests of transactions");
-            default -> new Flow(Problem.QUEUES_FAILING, "requests for the state of queues");
-        };
+        Flow flow = flows.computeIfAbsent(request.getClass(), this::flowOf);
         Optional<UnservedRequestTracker.Request> waiting =
                 kind.waitsForClients(request) ? Optional.empty() : Optional.of(tracker.begin(flow));
         var unused = reply.whenComplete((response, cancelled) -> {
@@ -220,8 +219,13 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
         });
     }
 
-    private static String typeOf(Object request) {
-        return request.getClass().getSimpleName();
+    private Flow flowOf(Class<?> type) {
+        return switch (kind.topic()) {
+            case OFFSETS -> new Flow(Problem.GROUPS_FAILING, type.getSimpleName() + " requests of groups");
+            case TRANSACTIONS ->
+                new Flow(Problem.TRANSACTIONS_FAILING, type.getSimpleName() + " requests of transactions");
+            default -> new Flow(Problem.QUEUES_FAILING, "requests for the state of queues");
+        };
     }
 
     /**

@@ -4,10 +4,8 @@ import io.lograft.model.Failure;
 import io.lograft.model.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -58,7 +56,9 @@ public final class UnservedRequestTracker {
     private final LongSupplier clock;
 
     // Guarded by this object's monitor.
-    private final Set<Request> waiting = new LinkedHashSet<>();
+    /** The head of a ring of the waiting requests, the oldest first. Each written batch is one, so they link themselves. */
+    private final Request waiting = new Request(null, 0);
+
     private final Map<Flow, Failures> failing = new LinkedHashMap<>();
 
     /** Lets a success skip the monitor while nothing fails. */
@@ -67,6 +67,8 @@ public final class UnservedRequestTracker {
     /** {@code clock} is monotonic, in milliseconds. */
     public UnservedRequestTracker(LongSupplier clock) {
         this.clock = clock;
+        waiting.previous = waiting;
+        waiting.next = waiting;
     }
 
     /**
@@ -98,9 +100,17 @@ public final class UnservedRequestTracker {
     public Request begin(Flow flow) {
         Request request = new Request(flow, clock.getAsLong());
         synchronized (this) {
-            waiting.add(request);
+            request.previous = waiting.previous;
+            request.next = waiting;
+            waiting.previous.next = request;
+            waiting.previous = request;
         }
         return request;
+    }
+
+    /** Returns false while no flow fails, so that a frequent success need not build its flow for {@link #served}. */
+    public boolean hasFailures() {
+        return hasFailures;
     }
 
     /** Records a success of a request whose wait was not measured. */
@@ -155,13 +165,17 @@ public final class UnservedRequestTracker {
 
     /** Returns the flows that fail or wait now, and forgets the failures that were not repeated. */
     public synchronized List<Unserved> unserved() {
-        if (waiting.isEmpty() && failing.isEmpty()) {
+        if (waiting.next == waiting && failing.isEmpty()) {
             return List.of();
         }
         long nowMs = clock.getAsLong();
-        waiting.removeIf(request -> nowMs - request.beganMs > WAIT_MS_MAX);
+        while (waiting.next != waiting && nowMs - waiting.next.beganMs > WAIT_MS_MAX) {
+            waiting.next.dropped();
+        }
         Map<Flow, Long> waitsSinceMs = new LinkedHashMap<>();
-        waiting.forEach(request -> waitsSinceMs.putIfAbsent(request.flow, request.beganMs));
+        for (Request request = waiting.next; request != waiting; request = request.next) {
+            waitsSinceMs.putIfAbsent(request.flow, request.beganMs);
+        }
         // A retry that still waits continues the failures before it.
         failing.entrySet()
                 .removeIf(flow ->
@@ -188,6 +202,10 @@ public final class UnservedRequestTracker {
     public final class Request {
         private final Flow flow;
         private final long beganMs;
+
+        // Guarded by the tracker's monitor. Null once the request has ended.
+        private Request previous;
+        private Request next;
 
         private Request(Flow flow, long beganMs) {
             this.flow = flow;
@@ -228,7 +246,14 @@ public final class UnservedRequestTracker {
 
         private boolean end() {
             synchronized (UnservedRequestTracker.this) {
-                return waiting.remove(this);
+                if (next == null) {
+                    return false;
+                }
+                previous.next = next;
+                next.previous = previous;
+                previous = null;
+                next = null;
+                return true;
             }
         }
     }

@@ -53,12 +53,16 @@ final class FetchOutcomeReporter {
     }
 
     void validated(long offset) {
-        tracker.served(validation(offset));
+        if (tracker.hasFailures()) {
+            tracker.served(validation(offset));
+        }
     }
 
     void read(long offset) {
-        tracker.served(reading(offset));
-        tracker.served(loss(offset));
+        if (tracker.hasFailures()) {
+            tracker.served(reading(offset));
+            tracker.served(loss(offset));
+        }
     }
 
     void refused(Flow flow, Failure failure) {
