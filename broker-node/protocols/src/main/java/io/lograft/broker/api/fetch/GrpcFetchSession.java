@@ -14,6 +14,7 @@ import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.SerializedGrpcResponse;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -63,7 +64,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
 
     private final Environment environment;
     private final EventLoop loop;
-    private final ServerCallStreamObserver<FetchResponse> observer;
+    private final ServerCallStreamObserver<Object> observer;
     private final Optional<Caller> caller = GrpcCallerContext.current();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     /** The partitions whose cursors have signalled a change since the last pump. */
@@ -76,13 +77,16 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     /** The partitions that may have data, in round-robin order. The others are skipped until they are woken. */
     private final SequencedSet<PartitionId> readyPartitions = new LinkedHashSet<>();
 
+    /** The partition for which the disk reads, or null. No other one is read meanwhile. */
+    private GrpcFetchSessionPartition atDisk;
+
     private final List<FetchedPartition> unsent = new ArrayList<>();
     private int unsentBytes;
     private long creditBytes;
     private int partitionBytesMax;
     private boolean isClosed;
 
-    GrpcFetchSession(Environment environment, EventLoop loop, ServerCallStreamObserver<FetchResponse> observer) {
+    GrpcFetchSession(Environment environment, EventLoop loop, ServerCallStreamObserver<Object> observer) {
         this.environment = environment;
         this.loop = loop;
         this.observer = observer;
@@ -289,8 +293,9 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
         isPumpQueued.set(false);
         long startNs = System.nanoTime();
         enqueueWoken();
+        long diskTimeNs = finishDiskRead();
         int idle = 0;
-        while (!isClosed && creditBytes > 0 && idle < readyPartitions.size() && observer.isReady()) {
+        while (!isClosed && atDisk == null && creditBytes > 0 && idle < readyPartitions.size() && observer.isReady()) {
             GrpcFetchSessionPartition state = positions.get(readyPartitions.removeFirst());
             if (state.cursor().poll()) {
                 readyPartitions.add(state.id());
@@ -300,7 +305,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
             }
         }
         sendUnsent();
-        caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
+        caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs + diskTimeNs));
         share.backedUp(!isClosed && !observer.isReady());
         if (isClosed || creditBytes > 0) {
             return;
@@ -311,6 +316,28 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
             state.cursor().poll();
             endIfRefused(state);
         }
+    }
+
+    /**
+     * Pushes what the disk has read, even if the stream is no longer writable, so that no cursor keeps batches. Returns
+     * how long the disk has taken.
+     */
+    private long finishDiskRead() {
+        GrpcFetchSessionPartition state = atDisk;
+        if (state == null || state.cursor().isWaitingForDisk()) {
+            return 0;
+        }
+        atDisk = null;
+        if (state.equals(positions.get(state.id()))) {
+            // After an empty result the partition waits for a change. Another turn would only repeat the disk read.
+            readyPartitions.remove(state.id());
+            if (state.cursor().poll() && push(state)) {
+                readyPartitions.add(state.id());
+            } else {
+                endIfRefused(state);
+            }
+        }
+        return state.cursor().takeDiskTimeNs();
     }
 
     private void enqueueWoken() {
@@ -327,36 +354,62 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     private boolean push(GrpcFetchSessionPartition state) {
         PartitionFetchCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
-        ByteString records = read(cursor, bytesMax);
-        if (records.isEmpty()) {
+        FetchBufferPool.Loan loan = environment.reader().buffers().loan();
+        PartitionFetchCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+        if (cursor.isWaitingForDisk()) {
+            atDisk = state;
+        }
+        List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
+        int sizeBytes = 0;
+        boolean isOffHeap = false;
+        for (ByteBuffer slice : slices) {
+            sizeBytes += slice.remaining();
+            isOffHeap |= slice.isDirect();
+        }
+        if (sizeBytes == 0) {
+            loan.close();
             return false;
         }
         // The client returns credit only for the bytes that it gets.
-        creditBytes -= records.size();
-        cursor.countSent(records.size());
-        environment.metrics().fetched(records.size());
-        add(FetchedPartition.newBuilder()
+        creditBytes -= sizeBytes;
+        cursor.countSent(sizeBytes);
+        environment.metrics().fetched(sizeBytes);
+        FetchedPartition.Builder partition = FetchedPartition.newBuilder()
                 .setTopicId(state.request().getTopicId())
                 .setPartition(state.id().partition())
                 .setNumber(state.request().getNumber())
                 .setHighWatermark(cursor.limit())
                 .setLogStartOffset(cursor.logStartOffset())
-                .setLeaderEpoch(cursor.leaderEpoch())
-                .setRecords(records)
-                .build());
+                .setLeaderEpoch(cursor.leaderEpoch());
+        if (isOffHeap && sizeBytes >= SHARED_BYTES_MAX) {
+            sendFromCache(FetchResponseSerializer.serialize(partition.build(), slices, sizeBytes), loan);
+        } else {
+            partition.setRecords(onHeap(slices));
+            loan.close();
+            add(partition.build());
+        }
         return true;
     }
 
-    /**
-     * Reads one chunk. A large chunk may use a reused buffer, because gRPC copies it before this thread reads the next
-     * one.
-     */
-    private ByteString read(PartitionFetchCursor cursor, int bytesMax) {
-        try (FetchBufferPool.Loan loan = environment.reader().buffers().loan()) {
-            PartitionFetchCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
-            List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
-            return BatchHeapCopier.of(slices, SHARED_BYTES_MAX);
+    /** Sends a response whose records are in the read cache. The loan ends once gRPC no longer needs them. */
+    private void sendFromCache(List<ByteBuffer> parts, FetchBufferPool.Loan loan) {
+        sendUnsent();
+        SerializedGrpcResponse.Delivery delivery =
+                environment.reader().buffers().isMostlyLent()
+                        ? SerializedGrpcResponse.Delivery.COPY
+                        : SerializedGrpcResponse.Delivery.LEND;
+        try (SerializedGrpcResponse response = new SerializedGrpcResponse(parts, delivery, loan::close)) {
+            observer.onNext(response);
         }
+    }
+
+    /** Concatenates the slices. Those of the read cache are copied, so the result outlasts their loan. */
+    private static ByteString onHeap(List<ByteBuffer> slices) {
+        ByteString records = ByteString.EMPTY;
+        for (ByteBuffer slice : slices) {
+            records = records.concat(slice.isDirect() ? ByteString.copyFrom(slice.duplicate()) : WireBytes.give(slice));
+        }
+        return records;
     }
 
     private void close() {

@@ -10,9 +10,8 @@ import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Handles Kafka's fetch request, which returns committed records. Fetches run outside the network loops, because old
- * records may have to be read from disk. All fetches of a connection run on the same reader loop, so a disk read delays
- * only the consumers that share that loop.
+ * Handles Kafka's fetch request, which returns committed records. All fetches of a connection run on the same event loop,
+ * which owns the connection's fetch session.
  */
 public final class FetchHandler implements KafkaRequestHandler {
 
@@ -34,7 +33,7 @@ public final class FetchHandler implements KafkaRequestHandler {
 
     @Override
     public void handle(KafkaRequestContext call) {
-        EventLoop loop = call.connection().fetchLoop(() -> loops.loopFor(connections.getAndIncrement()));
+        EventLoop loop = call.connection().fetchLoop(() -> assignLoop(call.connection()));
         loop.execute(() -> {
             try {
                 new DelayedFetch(environment, call, loop).begin();
@@ -43,5 +42,11 @@ public final class FetchHandler implements KafkaRequestHandler {
                 call.connection().fail(failed);
             }
         });
+    }
+
+    private EventLoop assignLoop(KafkaRequestContext.Connection connection) {
+        EventLoop loop = loops.loopFor(connections.getAndIncrement());
+        var unused = connection.ended().thenRunAsync(connection.fetchSession()::close, loop);
+        return loop;
     }
 }
