@@ -2,7 +2,7 @@
 # Checks the model of the replication protocol with Spin: that the protocol keeps its invariants, that interesting states
 # are reached, and that deliberate mistakes are found. Prints one line for each; README.md says what they are.
 #
-#   docs/model/check.sh             all (about five minutes and 2 GB)
+#   docs/model/check.sh             all (about a quarter of an hour and 9 GB)
 #   docs/model/check.sh NAME…       only these
 #   docs/model/check.sh --trail NAME  the steps that lead to a mistake or a state
 #   docs/model/check.sh --list      names and definitions
