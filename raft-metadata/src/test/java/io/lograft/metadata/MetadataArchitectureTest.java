@@ -44,7 +44,7 @@ final class MetadataArchitectureTest {
 
     @ArchTest
     static final ArchRule CONTROL_USES_IMAGE =
-            only(CONTROL, JAVA, "java.time", COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE, PLACEMENT);
+            only(CONTROL, JAVA, "java.time", COLLECTIONS, MODEL, SETTING, COMMAND, ACCESS, IMAGE, PLACEMENT);
 
     @ArchTest
     static final ArchRule CODEC_USES_COMMAND = only(

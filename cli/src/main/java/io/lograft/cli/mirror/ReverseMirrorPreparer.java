@@ -217,6 +217,10 @@ final class ReverseMirrorPreparer {
             TopicDescription topic = admin.describeTopic(name);
             SortedMap<String, String> settings = new TreeMap<>(topic.configs());
             settings.keySet().removeIf(key -> !MirroredTopicSettingFilter.isClusterLocal(key));
+            // The description also has inherited values, which would become the new topic's own.
+            admin.operations().topicSettings(name).stream()
+                    .filter(setting -> !setting.source().equals("topic"))
+                    .forEach(setting -> settings.remove(setting.name()));
             boolean isShared = ranges.entrySet().stream()
                     .filter(rest -> rest.getKey().topic().equals(name))
                     .map(Map.Entry::getValue)

@@ -86,6 +86,9 @@ public enum Feature {
     /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
     TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
     PROBE_TOPICS(8, "`cluster health --probe`"),
+    /** Includes the brokers' announced defaults, and {@code flush.mode} among a topic's own settings. */
+    SETTING_LAYERS(
+            8, "topics that follow the cluster's `min.insync.replicas` and `flush.mode`, limits changed at run time"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

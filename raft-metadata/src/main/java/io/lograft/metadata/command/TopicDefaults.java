@@ -4,7 +4,8 @@ import io.lograft.model.FlushMode;
 
 /**
  * The values that a new topic gets if the request does not specify them. They come from the configuration of the broker
- * that received the request.
+ * that received the request. The cluster's defaults for the minimum ISR and the flush mode, once it has some, override
+ * those two.
  *
  * @param replicationFactor capped at the number of live brokers
  */

@@ -14,6 +14,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -33,12 +34,16 @@ final class AlterTopicSettingsHandler {
                     ErrorCode.UNKNOWN_TOPIC,
                     "no topic has the name '" + TopicNameAndConfigValidator.abbreviate(command.name()) + "'");
         }
-        TopicImage topic = found.get();
+        return alter(image, found.get(), command);
+    }
+
+    /** Changes this topic. Its minimum ISR and flush mode also follow the image's {@link DurabilityDefaults}. */
+    static MetadataCommandResult alter(ClusterImage image, TopicImage topic, AlterTopic command) {
         Optional<MetadataCommandReply> refusal = check(topic, command, image.metadataVersion());
         if (refusal.isPresent()) {
             return new MetadataCommandResult(List.of(), refusal.get());
         }
-        TopicImage altered = altered(topic, command, image.metadataVersion());
+        TopicImage altered = altered(image, topic, command);
         Optional<MetadataCommandReply> conflict =
                 RemoteLogMetadataCommandHandler.checkCompaction(image, topic, altered);
         if (conflict.isPresent()) {
@@ -60,13 +65,17 @@ final class AlterTopicSettingsHandler {
         return new MetadataCommandResult(records, reply);
     }
 
-    private static TopicImage altered(TopicImage topic, AlterTopic command, int metadataVersion) {
+    private static TopicImage altered(ClusterImage image, TopicImage topic, AlterTopic command) {
         NavigableMap<String, String> configs = new TreeMap<>(topic.configs());
         configs.putAll(command.set());
         command.remove().forEach(configs::remove);
-        int minimum = TopicNameAndConfigValidator.minimum(command.set(), topic.minInsyncReplicas());
-        TopicNameAndConfigValidator.dropMinimumBeforeKafkaParity(configs, metadataVersion);
-        FlushMode flushMode = TopicNameAndConfigValidator.takeFlushMode(configs, topic.flushMode());
+        // Until the cluster has defaults, a topic keeps the values that the command does not name.
+        Map<String, String> defaults = DurabilityDefaults.of(image);
+        Map<String, String> layered =
+                defaults.isEmpty() ? command.set() : DurabilityDefaults.layered(defaults, configs);
+        int minimum = DurabilityDefaults.minimum(layered, topic.minInsyncReplicas());
+        FlushMode flushMode = DurabilityDefaults.flushMode(layered, topic.flushMode());
+        DurabilityDefaults.dropUnstored(configs, image.metadataVersion());
         return new TopicImage(
                 topic.id(),
                 topic.name(),
@@ -99,13 +108,19 @@ final class AlterTopicSettingsHandler {
             return refusal;
         }
         Set<String> removed = new TreeSet<>(command.remove());
-        // A minimum that is set and removed at once goes back to the broker's value, which only the sender knows.
+        // A value that is set and removed at once goes back to the default. The command carries the sender's, which
+        // applies until the cluster has its own.
         String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
+        String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
         if (Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)
                 && command.set().containsKey(minimum)) {
             removed.remove(minimum);
         }
-        for (String own : List.of(minimum, TopicSettingTable.FLUSH_MODE.topicKey())) {
+        if (Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)
+                && command.set().containsKey(flushMode)) {
+            removed.remove(flushMode);
+        }
+        for (String own : List.of(minimum, flushMode)) {
             if (removed.contains(own)) {
                 return invalid("topic setting " + own
                         + " cannot be removed, because every topic has its own value; set it instead");

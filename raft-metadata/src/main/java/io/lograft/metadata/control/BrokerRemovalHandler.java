@@ -2,7 +2,6 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ForgetBroker;
-import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.RemoveBrokerRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveSettingsRecord;
 import io.lograft.metadata.command.SettingsOwner;
@@ -52,11 +51,12 @@ final class BrokerRemovalHandler {
                             + ")");
         }
         SettingsOwner settings = SettingsOwner.broker(id);
-        return new MetadataCommandResult(
+        // The files of the remaining brokers may agree on other defaults.
+        return DurabilityDefaults.propagate(
+                image,
                 image.settings(settings).isEmpty()
                         ? List.of(new RemoveBrokerRecord(id))
-                        : List.of(new RemoveBrokerRecord(id), new RemoveSettingsRecord(settings)),
-                MetadataCommandReply.OK);
+                        : List.of(new RemoveBrokerRecord(id), new RemoveSettingsRecord(settings)));
     }
 
     static List<String> replicasOf(ClusterImage image, BrokerId broker) {

@@ -6,7 +6,6 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -15,7 +14,6 @@ import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
-import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,44 +23,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Validates and applies changes to the dynamic settings of brokers and groups in the metadata, and resolves the
- * effective value of a setting.
+ * Validates and applies changes to the dynamic settings of brokers and groups in the metadata.
+ * {@link SettingLayers} reads them.
  */
 public final class DynamicSettings {
     private static final Set<String> RATES =
             Set.of(ReplicationSettingTable.LEADER_RATE.key(), ReplicationSettingTable.FOLLOWER_RATE.key());
 
     private DynamicSettings() {}
-
-    /** Returns the owner's dynamic settings that act as defaults for this topic, under their topic keys. */
-    private static SortedMap<String, String> topicDefaults(ClusterImage image, TopicImage topic, SettingsOwner owner) {
-        // Dynamic defaults do not apply to internal topics.
-        return topic.internal() ? new TreeMap<>() : topicDefaults(image, owner);
-    }
-
-    /** Returns the owner's dynamic settings that act as defaults for non-internal topics, under their topic keys. */
-    public static SortedMap<String, String> topicDefaults(ClusterImage image, SettingsOwner owner) {
-        SortedMap<String, String> defaults = new TreeMap<>();
-        image.settings(owner).forEach((key, value) -> {
-            Setting<?> setting = SettingTable.ofBrokers().get(key);
-            if (setting != null && !setting.topicKey().isEmpty()) {
-                defaults.put(setting.topicKey(), value);
-            }
-        });
-        return defaults;
-    }
-
-    /** The settings that the metadata give a topic on one broker. A missing one is as in that broker's file. */
-    public static SortedMap<String, String> effective(ClusterImage image, TopicImage topic, BrokerId broker) {
-        SortedMap<String, String> effective = topicDefaults(image, topic, SettingsOwner.ALL_BROKERS);
-        effective.putAll(topicDefaults(image, topic, SettingsOwner.broker(broker)));
-        effective.putAll(topic.configs());
-        return effective;
-    }
 
     /**
      * Returns the throttle for a reassignment that specifies none, or 0 for no limit. It is the lowest rate set for any
@@ -92,8 +63,15 @@ public final class DynamicSettings {
         SortedMap<String, String> present = image.settings(command.owner());
         NavigableMap<String, String> altered = new TreeMap<>(present);
         altered.putAll(command.set());
-        command.remove().forEach(altered::remove);
-        if (command.validateOnly() || altered.equals(present)) {
+        // Kafka's older call replaces all settings, and would remove the values of the files too.
+        command.remove().stream()
+                .filter(key -> DurabilityDefaults.ofFileKey(key).isEmpty())
+                .forEach(altered::remove);
+        Optional<String> fault = ConnectionLimitSettings.fault(altered);
+        if (fault.isPresent()) {
+            return MetadataCommandResult.refused(ErrorCode.INVALID_CONFIG, fault.get());
+        }
+        if (altered.equals(present)) {
             return new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
         }
         MetadataRecord record = altered.isEmpty()
@@ -107,7 +85,8 @@ public final class DynamicSettings {
                     joiningBytesPerSecond(image),
                     joiningBytesPerSecond(image.apply(image.index() + 1, List.of(record)))));
         }
-        return new MetadataCommandResult(records, MetadataCommandReply.OK);
+        MetadataCommandResult result = DurabilityDefaults.propagate(image, records);
+        return command.validateOnly() ? new MetadataCommandResult(List.of(), result.reply()) : result;
     }
 
     private static Optional<MetadataCommandReply> check(ClusterImage image, AlterSettings command) {
@@ -120,11 +99,6 @@ public final class DynamicSettings {
                     ErrorCode.UNKNOWN_BROKER,
                     "no broker has registered as " + TopicNameAndConfigValidator.abbreviate(owner.name())));
         }
-        String pause = RetentionSettingTable.DELETIONS_PAUSED.key();
-        if (owner.kind() == SettingsOwner.Kind.BROKER && command.set().containsKey(pause)) {
-            return Optional.of(MetadataCommandReply.refused(
-                    ErrorCode.INVALID_CONFIG, pause + " can only be changed for all brokers"));
-        }
         return command.set().entrySet().stream()
                 .map(setting -> check(owner.kind(), setting.getKey(), setting.getValue(), image.metadataVersion()))
                 .flatMap(Optional::stream)
@@ -133,14 +107,20 @@ public final class DynamicSettings {
 
     private static Optional<MetadataCommandReply> check(
             SettingsOwner.Kind kind, String key, String value, int version) {
-        Setting<?> setting = Optional.<Setting<?>>ofNullable(
-                        SettingTable.ofBrokers().get(key))
-                .filter(announced -> kind == SettingsOwner.Kind.BROKER && announced.isAnnounced())
-                .orElseGet(() -> changeable(kind).get(key));
+        Optional<Setting<?>> announced = DurabilityDefaults.ofFileKey(key)
+                .or(() -> Optional.<Setting<?>>ofNullable(
+                                SettingTable.ofBrokers().get(key))
+                        .filter(Setting::isAnnounced))
+                .filter(any -> kind == SettingsOwner.Kind.BROKER);
+        Setting<?> setting = announced.orElseGet(() -> changeable(kind).get(key));
         if (setting == null) {
             return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
-        Optional<Feature> missing = featureOf(key).filter(feature -> !feature.isSupportedAt(version));
+        if (kind == SettingsOwner.Kind.BROKER && announced.isEmpty() && isOnlyForAllBrokers(setting)) {
+            return Optional.of(MetadataCommandReply.refused(
+                    ErrorCode.INVALID_CONFIG, key + " can only be changed for all brokers"));
+        }
+        Optional<Feature> missing = featureOf(key, setting).filter(feature -> !feature.isSupportedAt(version));
         if (missing.isPresent()) {
             return Optional.of(TopicNameAndConfigValidator.tooNew(
                     "this change of " + key, missing.get().version(), version));
@@ -157,8 +137,18 @@ public final class DynamicSettings {
                 .or(() -> TopicNameAndConfigValidator.checkVersion("this change of " + key, isNew, version));
     }
 
+    /** Returns true for a setting that changes at run time, but not for a single broker. */
+    public static boolean isOnlyForAllBrokers(Setting<?> setting) {
+        return setting.change() == Setting.Change.FOR_ALL_BROKERS
+                || setting.equals(RetentionSettingTable.DELETIONS_PAUSED);
+    }
+
     /** Returns the feature that a setting belongs to, if it is newer than {@link Feature#EXTENDED_SETTINGS}. */
-    private static Optional<Feature> featureOf(String key) {
+    private static Optional<Feature> featureOf(String key, Setting<?> setting) {
+        if (setting.change() == Setting.Change.AT_RUN_TIME_FROM_VERSION_8
+                || setting.change() == Setting.Change.FOR_ALL_BROKERS) {
+            return Optional.of(Feature.SETTING_LAYERS);
+        }
         if (HealthSettingTable.has(key)) {
             return Optional.of(Feature.BROKER_HEALTH);
         }
@@ -189,26 +179,20 @@ public final class DynamicSettings {
 
     private static String unknown(SettingsOwner.Kind kind, String key) {
         String setting = "setting '" + TopicNameAndConfigValidator.abbreviate(key) + "'";
-        String known = String.join(", ", changeable(kind).keySet());
-        return kind == SettingsOwner.Kind.GROUP
-                ? "a group has no " + setting + ", only " + known
-                : setting + " cannot be changed while brokers run, only " + known
-                        + "; others are set in each broker's file";
-    }
-
-    /**
-     * The plain value of a broker's setting. Its own value in the metadata comes first, then that for all brokers, then
-     * the one that it was started with, and then the default.
-     */
-    public static Optional<String> ofBroker(
-            ClusterImage image,
-            BrokerId broker,
-            Setting<?> setting,
-            Function<Setting<?>, Optional<String>> configured) {
-        return Stream.of(SettingsOwner.broker(broker), SettingsOwner.ALL_BROKERS)
-                .flatMap(owner -> Stream.ofNullable(image.settings(owner).get(setting.key())))
-                .findFirst()
-                .or(() -> configured.apply(setting))
-                .or(setting::defaultText);
+        if (kind == SettingsOwner.Kind.GROUP) {
+            return "a group has no " + setting + ", only "
+                    + String.join(", ", changeable(kind).keySet());
+        }
+        String refusal = setting + " cannot be changed while brokers run";
+        Optional<Setting<?>> inPlace = changeable(kind).values().stream()
+                .filter(other -> !key.isEmpty()
+                        && (other.topicKey().equals(key) || other.keys().hours().equals(key)))
+                .findFirst();
+        if (inPlace.isPresent()) {
+            return refusal + "; change " + inPlace.get().key() + " instead";
+        }
+        return SettingTable.ofBrokers().containsKey(key)
+                ? refusal + "; set it in each broker's file"
+                : refusal + ", because Lograft's brokers do not have it; lograft broker config lists their settings";
     }
 }

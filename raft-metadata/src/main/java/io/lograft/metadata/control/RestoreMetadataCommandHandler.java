@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Handles the metadata commands that restore a deleted topic or a lost cluster from remote storage. */
 public final class RestoreMetadataCommandHandler {
@@ -204,10 +206,14 @@ public final class RestoreMetadataCommandHandler {
         TopicRecord topic = former.topic();
         TopicDefaults asBefore = new TopicDefaults(
                 former.partitionCount(), former.replicationFactor(), topic.minInsyncReplicas(), topic.flushMode());
+        // The topic is as durable as it was, also if this cluster's defaults are others.
+        SortedMap<String, String> own = new TreeMap<>(topic.configs());
+        if (image.supports(Feature.SETTING_LAYERS)) {
+            own.putAll(DurabilityDefaults.toKeep(topic, DurabilityDefaults.of(image)));
+        }
         MetadataCommandResult created = TopicMetadataCommandHandler.create(
                 image,
-                new MetadataCommand.CreateTopic(
-                        topic.id(), name, 0, 0, topic.configs(), asBefore, placementSeed, false, false));
+                new MetadataCommand.CreateTopic(topic.id(), name, 0, 0, own, asBefore, placementSeed, false, false));
         List<MetadataRecord> records = new ArrayList<>();
         for (MetadataRecord record : created.records()) {
             records.add(

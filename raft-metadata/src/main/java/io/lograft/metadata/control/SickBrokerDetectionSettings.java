@@ -32,7 +32,7 @@ public record SickBrokerDetectionSettings(boolean acts, long stallMs, long slowM
     public static SickBrokerDetectionSettings of(
             ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
         Function<Setting<?>, String> text = setting ->
-                DynamicSettings.ofBroker(image, broker, setting, configured).orElseThrow();
+                new SettingLayers(image, broker).plainValue(setting, configured).orElseThrow();
         ToLongFunction<Setting<Duration>> ms =
                 setting -> setting.read(text.apply(setting)).toMillis();
         return new SickBrokerDetectionSettings(

@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.AddPartitions;
 import io.lograft.metadata.command.MetadataCommand.CreateTopic;
 import io.lograft.metadata.command.MetadataCommand.DeleteTopic;
@@ -24,6 +25,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -264,14 +266,16 @@ final class TopicMetadataCommandHandler {
                 "no topic has the name '" + TopicNameAndConfigValidator.abbreviate(name) + "'" + andId);
     }
 
-    /** Builds the topic's record, in which the minimum ISR and the flush mode have fields of their own. */
+    /** Builds the topic's record, in which the effective minimum ISR and flush mode have fields of their own. */
     private static TopicRecord topicRecord(ClusterImage image, CreateTopic command, TopicGrowth growth) {
         SortedMap<String, String> configs = new TreeMap<>(command.configs());
-        int minimum =
-                TopicNameAndConfigValidator.minimum(configs, command.defaults().minInsyncReplicas());
-        TopicNameAndConfigValidator.dropMinimumBeforeKafkaParity(configs, image.metadataVersion());
-        FlushMode flushMode = TopicNameAndConfigValidator.takeFlushMode(
-                configs, command.defaults().flushMode());
+        Map<String, String> layered = image.supports(Feature.SETTING_LAYERS)
+                ? DurabilityDefaults.layered(DurabilityDefaults.of(image), configs)
+                : configs;
+        int minimum = DurabilityDefaults.minimum(layered, command.defaults().minInsyncReplicas());
+        FlushMode flushMode =
+                DurabilityDefaults.flushMode(layered, command.defaults().flushMode());
+        DurabilityDefaults.dropUnstored(configs, image.metadataVersion());
         return new TopicRecord(command.id(), command.name(), minimum, flushMode, configs, command.internal(), growth);
     }
 }

@@ -6,9 +6,7 @@ import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
-import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -99,27 +97,6 @@ public final class TopicNameAndConfigValidator {
                 ErrorCode.INVALID_CONFIG,
                 what + " needs metadata version " + neededVersion + ", and the cluster has " + metadataVersion
                         + ". Once all brokers run this version: lograft metadata upgrade");
-    }
-
-    /** Returns the minimum ISR from validated settings, or {@code otherwise} if it is not set. */
-    static int minimum(SortedMap<String, String> configs, int otherwise) {
-        return TopicSettingTable.MIN_INSYNC_REPLICAS.ofTopic(configs).orElse(otherwise);
-    }
-
-    /**
-     * The minimum has a field of its own. From metadata version 5 on it also stays among the settings if it was given,
-     * so that tools read it back as the topic's own even if it equals the broker's.
-     */
-    static void dropMinimumBeforeKafkaParity(SortedMap<String, String> configs, int metadataVersion) {
-        if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
-            configs.remove(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey());
-        }
-    }
-
-    /** Removes the flush mode from validated settings and returns it, or {@code otherwise} if it is not set. */
-    static FlushMode takeFlushMode(SortedMap<String, String> configs, FlushMode otherwise) {
-        String mode = configs.remove(TopicSettingTable.FLUSH_MODE.topicKey());
-        return mode == null ? otherwise : FlushMode.valueOf(mode.toUpperCase(Locale.ROOT));
     }
 
     /** Returns a refusal for the first key that is unknown or needs a later metadata version. */

@@ -18,6 +18,9 @@ import java.util.TreeMap;
  * The immutable metadata of a topic and its partitions, which are indexed by partition number. It also records whether
  * the topic was restored from a backup, because a restore may lose records.
  *
+ * @param minInsyncReplicas the effective value: the topic's own in {@code configs}, or else the cluster's default
+ * @param flushMode the effective value, likewise
+ * @param configs the topic's own settings
  * @param restoredEpoch the leader epoch at which the partitions resumed after the last restore that may have lost
  *     records; 0 if there was none
  * @param restoredMs when this cluster last restored the topic after a deletion; 0 if it never has, or if that restore
@@ -81,7 +84,7 @@ public record TopicImage(
                 partitions);
     }
 
-    /** Returns a copy of the topic-level settings, which always include the minimum ISR and the flush mode. */
+    /** Returns a copy of the topic's own settings, with the effective minimum ISR and flush mode added. */
     public SortedMap<String, String> ownSettings() {
         SortedMap<String, String> own = new TreeMap<>(configs);
         own.put(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), Integer.toString(minInsyncReplicas));

@@ -6,6 +6,7 @@ import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
@@ -98,6 +99,7 @@ public final class ProducedRecordSettingTable {
                     "producer.id.expiration.ms",
                     millis(1, Long.MAX_VALUE).adjustedTo(1_000, Long.MAX_VALUE).orNoLimit())
             .byDefault(DAY_MS)
+            .changes(AT_RUN_TIME_FROM_VERSION_8)
             .described("A partition forgets an idempotent producer that has not written to it for this long.");
 
     public static final Setting<Duration> PRODUCER_EXPIRY_MIN = ROWS.broker(

@@ -4,6 +4,7 @@ import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.matching;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
@@ -64,11 +65,13 @@ public final class RemoteStorageSettingTable {
     public static final Setting<Long> REMOTE_UPLOAD_RATE = ROWS.broker(
                     "remote.storage.upload.max.bytes.per.second",
                     longsFrom(1024).orNoLimit())
+            .changes(AT_RUN_TIME_FROM_VERSION_8)
             .described("How fast this broker uploads records. By default there is no limit.");
 
     public static final Setting<Long> REMOTE_DOWNLOAD_RATE = ROWS.broker(
                     "remote.log.manager.fetch.max.bytes.per.second",
                     longsFrom(1).orNoLimit())
+            .changes(AT_RUN_TIME_FROM_VERSION_8)
             .described(
                     "How fast this broker downloads records from remote storage, for all its readers together. Reads of"
                             + " local records do not wait. By default there is no limit.");

@@ -43,6 +43,13 @@ public record Setting<T>(
         AT_RUN_TIME,
         /** Like {@link #AT_RUN_TIME}, but the override needs metadata version 5. */
         AT_RUN_TIME_WITH_KAFKA_PARITY,
+        /** Like {@link #AT_RUN_TIME}, but the override needs metadata version 8. */
+        AT_RUN_TIME_FROM_VERSION_8,
+        /**
+         * Like {@link #AT_RUN_TIME_FROM_VERSION_8}, but all brokers have the same value. So it cannot be changed for one
+         * broker, and a new value in the files applies when every broker has it.
+         */
+        FOR_ALL_BROKERS,
         /** It can be set only dynamically, and not in a broker's file. */
         ONLY_AT_RUN_TIME
     }

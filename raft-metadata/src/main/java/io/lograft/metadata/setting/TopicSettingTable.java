@@ -4,6 +4,7 @@ import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
+import static io.lograft.metadata.setting.Setting.Change.FOR_ALL_BROKERS;
 
 /** The settings that govern how topics are created, written to and deleted. */
 public final class TopicSettingTable {
@@ -39,15 +40,17 @@ public final class TopicSettingTable {
                     "min.insync.replicas", ints(1, Short.MAX_VALUE))
             .sameTopicKey()
             .byDefault(2)
+            .changes(FOR_ALL_BROKERS)
             .described(
                     "A write with acks=all succeeds only while this many replicas are in sync, or all replicas if the"
-                            + " topic has fewer. A topic gets the broker's value when it is created.");
+                            + " topic has fewer.");
 
     public static final Setting<String> FLUSH_MODE = ROWS.broker("flush.mode", oneOf("commit", "os"))
             .sameTopicKey()
             .byDefault("commit")
+            .changes(FOR_ALL_BROKERS)
             .described("With commit, an acknowledged record is on the disk of every in-sync replica. With os, it is in"
-                    + " their page caches. A topic gets the broker's value when it is created.");
+                    + " their page caches.");
 
     private TopicSettingTable() {}
 }

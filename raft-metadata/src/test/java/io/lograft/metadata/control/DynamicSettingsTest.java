@@ -32,8 +32,8 @@ final class DynamicSettingsTest {
         assertThat(set(SettingsOwner.ALL_BROKERS, "log.segment.bytes", "2048").isOk())
                 .isTrue();
         PartitionId orders = world.topic("orders", 1, 1, Map.of("retention.ms", "5"));
-        assertThat(DynamicSettings.effective(
-                        world.image(), world.image().topic(orders.topic()).orElseThrow(), new BrokerId(1)))
+        assertThat(new SettingLayers(world.image(), new BrokerId(1))
+                        .overrides(world.image().topic(orders.topic()).orElseThrow()))
                 .isEqualTo(Map.of("retention.ms", "5", "segment.bytes", "2048"));
 
         remove(SettingsOwner.ALL_BROKERS, "log.retention.ms");
@@ -68,9 +68,9 @@ final class DynamicSettingsTest {
         assertThat(set(BROKER_2, "log.retention.ms", "2000").isOk()).isTrue();
         PartitionId orders = world.topic("orders", 1, 1, Map.of());
         TopicImage topic = world.image().topic(orders.topic()).orElseThrow();
-        assertThat(DynamicSettings.effective(world.image(), topic, new BrokerId(1)))
+        assertThat(new SettingLayers(world.image(), new BrokerId(1)).overrides(topic))
                 .containsEntry("retention.ms", "1000");
-        assertThat(DynamicSettings.effective(world.image(), topic, new BrokerId(2)))
+        assertThat(new SettingLayers(world.image(), new BrokerId(2)).overrides(topic))
                 .containsEntry("retention.ms", "2000");
     }
 

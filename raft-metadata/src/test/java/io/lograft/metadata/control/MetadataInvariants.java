@@ -35,9 +35,13 @@ public final class MetadataInvariants {
     public void check(ClusterImage before, MetadataCommand command, ClusterImage after) {
         assertThat(after.nextProducerId()).isGreaterThanOrEqualTo(before.nextProducerId());
         after.brokers().values().forEach(broker -> checkBroker(before, broker));
+        Map<String, String> defaults = DurabilityDefaults.of(after);
         boolean hasSameBrokers = before.brokers().equals(after.brokers());
         for (TopicImage topic : after.topics()) {
             assertThat(after.topic(topic.name())).contains(topic);
+            if (!defaults.isEmpty()) {
+                assertThat(topic.ownSettings()).isEqualTo(DurabilityDefaults.layered(defaults, topic.configs()));
+            }
             for (PartitionImage partition : topic.partitions()) {
                 PartitionId id = new PartitionId(topic.id(), partition.partition());
                 if (hasSameBrokers && before.partition(id).equals(Optional.of(partition))) {

@@ -358,6 +358,15 @@ final class RandomCommandsTest {
             case 1 -> SettingsOwner.broker(new BrokerId(1 + random.nextInt(6)));
             default -> SettingsOwner.group("group-" + random.nextInt(3));
         };
+        if (random.nextBoolean()) {
+            String prefix = owner.kind() == SettingsOwner.Kind.BROKER ? "file." : "";
+            Map<String, String> durability = Map.of(
+                    prefix + "min.insync.replicas",
+                    Integer.toString(1 + random.nextInt(3)),
+                    prefix + "flush.mode",
+                    random.nextBoolean() ? "os" : "commit");
+            return new MetadataCommand.AlterSettings(owner, new TreeMap<>(durability), new TreeSet<>(), false);
+        }
         String key = List.of("log.retention.ms", "leader.replication.throttled.rate", "consumer.session.timeout.ms")
                 .get(random.nextInt(3));
         return random.nextInt(3) == 0

@@ -272,6 +272,8 @@ public final class BrokerNode implements AutoCloseable {
                 readBudget,
                 security.authorizer().requests().unserved(),
                 fatal);
+        session.addListener(
+                new RunTimeLimitApplier(config, transport.admission(), logService, compactors, member, remote));
         serviceParts = new GrpcServiceFactory.Parts(
                 config,
                 new EffectiveSettingResolver(config.brokerId(), reading.settings()),

@@ -6,6 +6,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.NetworkSettingTable;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the settings that other brokers must know, such as the rack, from this broker's configuration into the
+ * Copies the settings that other brokers must know, such as the rack and the {@link DurabilityDefaults}, from this broker's configuration into the
  * metadata. Owned by: metadata loop.
  */
 final class BrokerSettingsAnnouncer {
@@ -39,6 +40,7 @@ final class BrokerSettingsAnnouncer {
     private final BrokerId self;
     private final boolean isControllerOnly;
     private final Map<String, String> wanted = new TreeMap<>();
+    private final Map<String, String> topicDefaults;
     private final BrokerSession session;
     private final Set<String> warned = new HashSet<>();
     private final CompletableFuture<Void> roleKnown = new CompletableFuture<>();
@@ -55,6 +57,11 @@ final class BrokerSettingsAnnouncer {
         wanted.put(
                 NetworkSettingTable.LISTENER_NAMES.key(),
                 String.join(",", config.network().kafka().names()));
+        topicDefaults = Map.of(
+                DurabilityDefaults.fileKey(TopicSettingTable.MIN_INSYNC_REPLICAS),
+                Integer.toString(config.topics().minInsyncReplicas()),
+                DurabilityDefaults.fileKey(TopicSettingTable.FLUSH_MODE),
+                DurabilityDefaults.text(config.topics().flushMode()));
         if (!isControllerOnly) {
             roleKnown.complete(null);
         }
@@ -106,6 +113,9 @@ final class BrokerSettingsAnnouncer {
             } else {
                 set.put(setting.key(), value);
             }
+        }
+        if (image.supports(Feature.SETTING_LAYERS) && !stored.entrySet().containsAll(topicDefaults.entrySet())) {
+            set.putAll(topicDefaults);
         }
         if (!set.isEmpty() || !removed.isEmpty()) {
             lastRequest =

@@ -10,18 +10,22 @@ import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several log directories, in order and not. */
@@ -182,6 +186,17 @@ final class LockedLogDirectoriesTest {
         assertThat(full.now()).containsExactly(one);
         full.update(1_000);
         assertThat(full.now()).isEmpty();
+    }
+
+    @Test
+    @Timeout(60)
+    void aHigherRateEndsThePauseOfACopy() {
+        // The copy begins at one byte a second, and would pause for days.
+        Iterator<Long> rates = Stream.concat(Stream.of(1L, 1L), Stream.generate(() -> Long.MAX_VALUE))
+                .iterator();
+        DirectoryMoveProgress progress = new DirectoryMoveProgress(new TopicPartition("orders", 0), "a", "b");
+        assertThat(new DirectoryMoveRateLimiter(rates::next, new CountDownLatch(1), progress).copied(1 << 20))
+                .isTrue();
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
-import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
@@ -49,7 +49,7 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
     public static BalanceSettings of(
             ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
         Function<Setting<?>, Optional<String>> text =
-                setting -> DynamicSettings.ofBroker(image, broker, setting, configured);
+                setting -> new SettingLayers(image, broker).plainValue(setting, configured);
         Mode mode = text.apply(BalanceSettingTable.MODE)
                 .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
                 .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);

@@ -6,6 +6,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -131,7 +132,7 @@ public final class CoordinatorTopic {
 
     private CompletableFuture<MetadataCommandReply> create() {
         ClusterImage now = image.get();
-        TopicDefaults usual = settings.defaults();
+        TopicDefaults usual = DurabilityDefaults.over(settings.defaults(), now);
         int wanted = Math.clamp(now.replicaBrokers().size(), 1, settings.replicationFactor());
         int live = TopicPlacement.candidates(now).size();
         // A topic with the default number of replicas grows to that number.

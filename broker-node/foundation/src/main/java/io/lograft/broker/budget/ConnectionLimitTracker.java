@@ -44,8 +44,8 @@ public final class ConnectionLimitTracker<C> {
 
     private record Client(String address, Tenant tenant) {}
 
-    private final ConnectionLimitsConfig config;
-    private final ConnectionLimits limits;
+    private ConnectionLimitsConfig config;
+    private ConnectionLimits limits;
     private final HeapAccount heap;
     private final PendingConnections<C> pending = new PendingConnections<>();
     private final PendingConnections<C> http = new PendingConnections<>();
@@ -71,6 +71,20 @@ public final class ConnectionLimitTracker<C> {
         this.limits = limits;
         this.pauseCreditMs = pauseCreditMsMax();
         heap.count(() -> (long) clientCount * ConnectionLimits.CLIENT_BYTES);
+    }
+
+    public ConnectionLimitsConfig config() {
+        return config;
+    }
+
+    public ConnectionLimits limits() {
+        return limits;
+    }
+
+    /** Uses other limits for the connections that arrive from now on. */
+    public void reconfigure(ConnectionLimitsConfig newConfig, ConnectionLimits newLimits) {
+        config = newConfig;
+        limits = newLimits;
     }
 
     private int pauseCreditMsMax() {

@@ -50,12 +50,15 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
         int http = Math.clamp(socketsMax / 32, HTTP_MIN, HTTP_MAX);
         int descriptors = Math.clamp(socketsMax - http, 0, Integer.MAX_VALUE);
         int reserve = Math.clamp(descriptors / 8, RESERVE_MIN, NEW_MAX);
+        int unauthenticatedMax = Math.clamp(heapBytes / HEAP_BYTES_PER_NEW, NEW_MIN, NEW_MAX);
+        return new ConnectionLimits(descriptors, reserve, 0, unauthenticatedMax, http)
+                .withClientsMax(heapBytes, configuredMax);
+    }
+
+    /** Returns these limits with another {@code max.connections}, as far as the descriptors allow it. */
+    public ConnectionLimits withClientsMax(long heapBytes, int configuredMax) {
         long wanted = configuredMax == ConnectionLimitsConfig.UNLIMITED ? clientsOfHeap(heapBytes) : configuredMax;
         return new ConnectionLimits(
-                descriptors,
-                reserve,
-                (int) Math.min(wanted, descriptors - reserve),
-                Math.clamp(heapBytes / HEAP_BYTES_PER_NEW, NEW_MIN, NEW_MAX),
-                http);
+                descriptors, reserve, (int) Math.min(wanted, descriptors - reserve), unauthenticatedMax, httpMax);
     }
 }

@@ -4,12 +4,16 @@ package io.lograft.broker.budget;
 public final class ConnectionRateLimiter {
     private static final long SECOND_MS = 1_000;
 
-    private final int perSecondMax;
+    private int perSecondMax;
     private long secondEndMs = Long.MIN_VALUE;
     private int count;
 
     public ConnectionRateLimiter(int perSecondMax) {
         this.perSecondMax = perSecondMax;
+    }
+
+    public synchronized void limitTo(int newPerSecondMax) {
+        perSecondMax = newPerSecondMax;
     }
 
     /** Counts a connection, and returns how long the port has to wait before it accepts the next one. */

@@ -23,7 +23,7 @@ public final class TenantFairSharePool {
         private int leases;
     }
 
-    private final long size;
+    private volatile long size;
     private final HeapAccount heap;
     private final AtomicLong held = new AtomicLong();
     private final Map<Tenant, Account> accounts = new ConcurrentHashMap<>();
@@ -42,6 +42,11 @@ public final class TenantFairSharePool {
     /** Creates the smallest pool in which a single tenant can get this share. */
     public static TenantFairSharePool withShare(long share) {
         return new TenantFairSharePool(sizeForShare(share));
+    }
+
+    /** Gives the pool the size that {@link #withShare} would. Leases keep what they hold beyond it. */
+    public void resizeToShare(long share) {
+        size = sizeForShare(share);
     }
 
     static long sizeForShare(long share) {

@@ -54,8 +54,6 @@ public final class ConnectionAdmission {
     /** Connections that wait for their loop, to be admitted or to be closed. With many loops, a port can outrun them. */
     private final AtomicInteger inTransit = new AtomicInteger();
 
-    private final ConnectionLimitsConfig config;
-    private final ConnectionLimits limits;
     private final BrokerResourcePools budgets;
     private final Optional<Duration> authenticationTimeout;
     private final ConnectionRateLimiter rateLimiter;
@@ -81,8 +79,6 @@ public final class ConnectionAdmission {
             ConnectionLimits limits,
             BrokerResourcePools budgets,
             Optional<Duration> authenticationTimeout) {
-        this.config = config;
-        this.limits = limits;
         this.budgets = budgets;
         this.authenticationTimeout = authenticationTimeout;
         this.rateLimiter = new ConnectionRateLimiter(config.perSecondMax());
@@ -104,11 +100,20 @@ public final class ConnectionAdmission {
     }
 
     public ConnectionLimitsConfig config() {
-        return config;
+        return withTable(ConnectionLimitTracker::config);
     }
 
     public ConnectionLimits limits() {
-        return limits;
+        return withTable(ConnectionLimitTracker::limits);
+    }
+
+    /** Applies other limits to the connections that arrive from now on. As in Kafka, open connections stay open. */
+    public void reconfigure(ConnectionLimitsConfig config) {
+        rateLimiter.limitTo(config.perSecondMax());
+        synchronized (table) {
+            table.reconfigure(
+                    config, table.limits().withClientsMax(budgets.heap().plan().heapBytes(), config.clientsMax()));
+        }
     }
 
     public BrokerResourcePools budgets() {

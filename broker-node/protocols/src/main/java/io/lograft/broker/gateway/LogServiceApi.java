@@ -134,6 +134,15 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                 budgets.heap().account(MemoryBudgetCategory.SUBSCRIBE_STREAMS), SimpleApiLimits.SUBSCRIBE_STREAM_BYTES);
     }
 
+    /** Applies other limits to new calls and streams. */
+    public void limitTo(SimpleApiLimits limits) {
+        publishCalls.limitTo(limits.publishCalls());
+        publishStreams.limitTo(limits.publishStreams());
+        publishers.growTo(limits.publishStreams());
+        subscribeStreams.limitTo(limits.subscribeStreams());
+        fetchCalls.limitTo(limits.fetchCalls());
+    }
+
     @Override
     public void publishOne(PublishOneRequest request, StreamObserver<PublishOneResponse> response) {
         String fault = PublishRecordValidator.fault(request);

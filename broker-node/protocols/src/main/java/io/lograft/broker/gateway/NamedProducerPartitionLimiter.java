@@ -22,9 +22,17 @@ final class NamedProducerPartitionLimiter {
     private final LimitRejectionCounter refusals;
 
     NamedProducerPartitionLimiter(int streamsOfTenant, LimitRejectionCounter refusals) {
-        this.partitions =
-                TenantFairSharePool.withShare(Math.max(PARTITIONS_MIN, (long) PARTITIONS_PER_STREAM * streamsOfTenant));
+        this.partitions = TenantFairSharePool.withShare(share(streamsOfTenant));
         this.refusals = refusals;
+    }
+
+    /** Makes room for more streams. The pool never shrinks, because that would fail publishers that are open. */
+    void growTo(int streamsOfTenant) {
+        partitions.resizeToShare(Math.max(partitions.shareMax(), share(streamsOfTenant)));
+    }
+
+    private static long share(int streamsOfTenant) {
+        return Math.max(PARTITIONS_MIN, (long) PARTITIONS_PER_STREAM * streamsOfTenant);
     }
 
     /** Throws BUSY if the tenant has used up its share. The writer throws it too, if it overfills the whole pool. */

@@ -28,8 +28,14 @@ final class SimpleApiCallExecutor implements AutoCloseable {
             BrokerOverloadLimit limit, int perTenantMax, LimitRejectionCounter refusals, Consumer<Throwable> fatal) {
         this.limit = limit;
         this.slots = TenantFairSharePool.withShare(perTenantMax);
-        this.threads = new BoundedVirtualThreadExecutor(limit.label(), (int) slots.size(), fatal);
+        // Each thread holds a slot, so the slots are the limit.
+        this.threads = new BoundedVirtualThreadExecutor(limit.label(), Integer.MAX_VALUE, fatal);
         this.refusals = refusals;
+    }
+
+    /** Applies another limit to new calls. */
+    void limitTo(int perTenantMax) {
+        slots.resizeToShare(perTenantMax);
     }
 
     /** Counts each running call against the heap budget. To be called before the first call. */

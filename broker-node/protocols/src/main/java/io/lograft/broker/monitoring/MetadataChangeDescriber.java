@@ -8,6 +8,7 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -168,6 +169,7 @@ final class MetadataChangeDescriber {
     private void addChanges(String owner, Resource resource, Map<String, String> former, Map<String, String> settings) {
         String changes = Stream.concat(former.keySet().stream(), settings.keySet().stream())
                 .distinct()
+                .filter(key -> DurabilityDefaults.ofFileKey(key).isEmpty())
                 .filter(key -> !Objects.equals(former.get(key), settings.get(key)))
                 .map(key -> settings.containsKey(key) ? key + "=" + settings.get(key) : key + " was removed")
                 .collect(Collectors.joining(", "));

@@ -62,6 +62,19 @@ final class DownloadQuotaTest {
     }
 
     @Test
+    void aHigherRateEndsTheWaitOfAReader() {
+        PartitionFetchCursor cursor = broker.open(0);
+        List<Long> read = broker.drain(cursor);
+        assertThat(read).isEqualTo(range(0, chunks.get(1).baseOffset()));
+
+        pace.limitTo(Long.MAX_VALUE);
+        broker.pass(1_250);
+        read.addAll(broker.drain(cursor));
+
+        assertThat(read).isEqualTo(range(0, 120));
+    }
+
+    @Test
     void localAndCachedRecordsDoNotWait() {
         long second = chunks.get(1).baseOffset();
         assertThat(broker.readFrom(0)).isEqualTo(range(0, second));

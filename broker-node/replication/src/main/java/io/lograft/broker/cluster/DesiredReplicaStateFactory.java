@@ -1,11 +1,9 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
-import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -15,7 +13,7 @@ import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.SickReplicaPolicy;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -23,17 +21,14 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
-import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
@@ -61,7 +56,8 @@ final class DesiredReplicaStateFactory {
                 topic.flushMode(),
                 partition.lastUncleanEpoch(),
                 topic.growth().renamedEpochOf(partition.partition()));
-        SortedMap<String, String> settings = DynamicSettings.effective(image, topic, self);
+        SettingLayers layers = new SettingLayers(image, self);
+        SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)
                 ? RestoreHoldConfig.of(settings, topic.growth().resumedMs())
                 : RestoreHoldConfig.NONE;
@@ -74,8 +70,11 @@ final class DesiredReplicaStateFactory {
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
+        LogConfig ofBroker = layers.override(ProducedRecordSettingTable.PRODUCER_EXPIRY)
+                .map(defaults.log()::withProducerExpiry)
+                .orElse(defaults.log());
         LogConfig log = withMirrorHold(
-                logConfig(defaults.log(), settings, topic.internalTopic(), restoreHold),
+                logConfig(ofBroker, settings, topic.internalTopic(), restoreHold),
                 image,
                 new PartitionId(topic.id(), partition.partition()),
                 defaults);
@@ -156,47 +155,12 @@ final class DesiredReplicaStateFactory {
         // Schemas are rarely replaced, so their log is little more than their live state.
         boolean isOfCoordinator =
                 internal.filter(kind -> kind != InternalTopic.SCHEMAS).isPresent();
-        return new LogConfig(
-                StorageSettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),
-                StorageSettingTable.ROLL_MS
-                        .ofTopic(topic)
-                        .map(Duration::ofMillis)
-                        .orElse(broker.segmentAge()),
-                StorageSettingTable.INDEX_INTERVAL_BYTES.ofTopic(topic).orElse(broker.indexIntervalBytes()),
-                broker.tail(),
-                broker.producerExpiry(),
-                broker.producerBudget(),
-                ProducedRecordSettingTable.TIMESTAMP_TYPE
-                        .ofTopic(topic)
-                        .map(LogConfig.Timestamps::of)
-                        .orElse(broker.timestamps()),
-                cleanup(broker.cleanup(), topic, isOfCoordinator, restoreHold));
-    }
-
-    private static CleanupConfig cleanup(
-            CleanupConfig broker, Map<String, String> topic, boolean isOfCoordinator, RestoreHoldConfig restoreHold) {
-        Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(topic);
-        RetentionConfig retention = new RetentionConfig(
-                RetentionSettingTable.RETENTION_MS
-                        .ofTopic(topic)
-                        .orElse(broker.retention().ms()),
-                RetentionSettingTable.RETENTION_BYTES
-                        .ofTopic(topic)
-                        .orElse(broker.retention().bytes()));
-        CompactionConfig former = broker.compaction();
-        CompactionConfig compaction = new CompactionConfig(
-                RetentionSettingTable.CLEANER_RATIO.ofTopic(topic).orElse(former.dirtyRatioMin()),
-                RetentionSettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
-                RetentionSettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
-                RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()),
-                isOfCoordinator,
-                restoreHold);
-        return new CleanupConfig(
-                policy.map(words -> words.contains(RetentionSettingTable.DELETE))
-                        .orElse(broker.deletes()),
-                policy.map(words -> words.contains(RetentionSettingTable.COMPACT))
-                        .orElse(broker.compacts()),
-                retention,
-                compaction);
+        LogConfig log = broker.with(topic);
+        CleanupConfig cleanup = log.cleanup();
+        return log.withCleanup(new CleanupConfig(
+                cleanup.deletes(),
+                cleanup.compacts(),
+                cleanup.retention(),
+                cleanup.compaction().withRole(isOfCoordinator, restoreHold)));
     }
 }

@@ -39,6 +39,7 @@ public final class DirectoryMoveScheduler implements AutoCloseable {
     private final SequencedMap<PartitionId, Move> current = new LinkedHashMap<>();
     private final Deque<DirectoryMoveProgress> finished = new ArrayDeque<>();
     private volatile List<DirectoryMoveProgress> view = List.of();
+    private volatile long bytesPerSecond;
 
     /** Creates an idle scheduler. */
     public DirectoryMoveScheduler(
@@ -51,7 +52,14 @@ public final class DirectoryMoveScheduler implements AutoCloseable {
         this.self = controller.registration().id();
         this.loop = loop;
         this.hosts = hosts;
-        this.context = new ReplicaDirectoryMove.Context(controller, loop, replicas, thread, bytesPerSecond, stopped);
+        this.bytesPerSecond = bytesPerSecond;
+        this.context = new ReplicaDirectoryMove.Context(
+                controller, loop, replicas, thread, () -> this.bytesPerSecond, stopped);
+    }
+
+    /** Changes the rate of copies, also of the one in progress. Any thread. */
+    public void limitTo(long newBytesPerSecond) {
+        bytesPerSecond = newBytesPerSecond;
     }
 
     /** Returns the pending and recently finished moves. Any thread. */

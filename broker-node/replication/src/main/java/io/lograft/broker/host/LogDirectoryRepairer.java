@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Repairs the damaged replicas of one log directory, each with a {@link ReplicaRepairer}. They take turns step by step, except
@@ -54,7 +55,7 @@ public final class LogDirectoryRepairer {
             LogDirectoryRegistry.Host host,
             Executor thread,
             RepairSourceClient sources,
-            ScrubConfig config) {
+            Supplier<ScrubConfig> config) {
         this.broker = broker;
         this.host = host;
         this.thread = thread;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,13 +34,18 @@ public final class LogDirectoryScrubber {
     private final RepairService.Context broker;
     private final LogDirectoryRegistry.Host host;
     private final Executor thread;
-    private final ScrubConfig config;
+    private final Supplier<ScrubConfig> config;
     private final LogDirectoryRepairer repairer;
     private final Clock clock;
-    private final long createdMs;
     private final AtomicLong verifiedBytes = new AtomicLong();
 
     private volatile ScrubProgress progress = ScrubProgress.NONE;
+    private volatile long enabledSinceMs;
+    private volatile boolean isStarted;
+
+    /** Counts the rates so far. A step that was scheduled under an earlier rate does not run. */
+    private int rateNumber;
+
     private ScrubCore core;
     private ScrubProgress stored;
     private long storedMs;
@@ -49,7 +55,7 @@ public final class LogDirectoryScrubber {
             RepairService.Context broker,
             LogDirectoryRegistry.Host host,
             Executor thread,
-            ScrubConfig config,
+            Supplier<ScrubConfig> config,
             LogDirectoryRepairer repairer) {
         this.broker = broker;
         this.host = host;
@@ -57,26 +63,45 @@ public final class LogDirectoryScrubber {
         this.config = config;
         this.repairer = repairer;
         this.clock = broker.loop().clock();
-        this.createdMs = clock.nowMs();
+        this.enabledSinceMs = clock.nowMs();
     }
 
-    /** Loads the stored progress and starts the scrub, which runs as long as the repairer does. Any thread. */
+    /** Starts the scrub, which runs as long as the repairer does and the rate is not 0. Any thread. */
     void start() {
-        thread.execute(() -> {
+        isStarted = true;
+        rateChanged();
+    }
+
+    /** Ends the pause that the former rate has caused. Any thread. */
+    void rateChanged() {
+        if (isStarted && isEnabled()) {
+            thread.execute(this::resume);
+        }
+    }
+
+    private boolean isEnabled() {
+        return config.get().bytesPerSecond() > 0;
+    }
+
+    private void resume() {
+        rateNumber++;
+        enabledSinceMs = clock.nowMs();
+        if (core == null) {
             stored = read();
             storedMs = clock.nowMs();
             progress = stored;
             core = new ScrubCore(
                     () -> host.replicas().replicas().stream().map(ReplicaRuntime::id),
-                    config.intervalMs(),
-                    storedMs + config.startDelayMs(),
+                    config.get().intervalMs(),
+                    storedMs + config.get().startDelayMs(),
                     stored);
-            continueAfter(config.restMs());
-        });
+        }
+        continueAfter(config.get().restMs());
     }
 
     private void continueAfter(long pauseMs) {
-        broker.loop().execute(() -> broker.loop().schedule(pauseMs, () -> onThread(this::step)));
+        int scheduledUnder = rateNumber;
+        broker.loop().execute(() -> broker.loop().schedule(pauseMs, () -> onThread(() -> step(scheduledUnder))));
     }
 
     private void onThread(Runnable task) {
@@ -85,10 +110,14 @@ public final class LogDirectoryScrubber {
         }
     }
 
-    private void step() {
+    private void step(int scheduledUnder) {
+        if (scheduledUnder != rateNumber || !isEnabled()) {
+            return;
+        }
         Optional<ScrubProgress.Point> next = isAllowed() ? core.next(clock.nowMs(), clock.wallMs()) : Optional.empty();
         store();
-        continueAfter(next.map(point -> config.pauseMs(verify(point))).orElse(config.restMs()));
+        continueAfter(next.map(point -> config.get().pauseMs(verify(point)))
+                .orElse(config.get().restMs()));
     }
 
     /** Returns true if this broker is live and the metadata version supports repairs, which older brokers cannot serve. */
@@ -173,7 +202,7 @@ public final class LogDirectoryScrubber {
 
     /** Returns for how long the next pass has been due. */
     public long overdueMs() {
-        return config.overdueMs(progress, clock.wallMs(), clock.nowMs() - createdMs);
+        return isEnabled() ? config.get().overdueMs(progress, clock.wallMs(), clock.nowMs() - enabledSinceMs) : 0;
     }
 
     public long verifiedBytes() {

@@ -64,8 +64,10 @@ public final class RepairService implements HostedReplicas.Repairs {
     private final Map<DirectoryId, LogDirectoryRepairer> repairers = new LinkedHashMap<>();
     private final Map<DirectoryId, VerifyReplicaHandler> verifiers = new HashMap<>();
     private final List<LogDirectoryScrubber> scrubs = new ArrayList<>();
+    private volatile ScrubConfig config;
 
     public RepairService(Context broker, ThreadSource threads, ScrubConfig config) {
+        this.config = config;
         hosts = broker.hosts();
         controller = broker.controller();
         sources = new RepairSourceClient(broker, this::verify);
@@ -74,12 +76,10 @@ public final class RepairService implements HostedReplicas.Repairs {
         for (LogDirectoryRegistry.Host host : hosts.all()) {
             Executor scrubThread = threads.workers("scrub", 1);
             LogDirectoryRepairer repairer =
-                    new LogDirectoryRepairer(broker, host, threads.workers("repair", 1), sources, config);
+                    new LogDirectoryRepairer(broker, host, threads.workers("repair", 1), sources, () -> this.config);
             repairers.put(host.id(), repairer);
             verifiers.put(host.id(), new VerifyReplicaHandler(scrubThread, repairer));
-            if (config.bytesPerSecond() > 0) {
-                scrubs.add(new LogDirectoryScrubber(broker, host, scrubThread, config, repairer));
-            }
+            scrubs.add(new LogDirectoryScrubber(broker, host, scrubThread, () -> this.config, repairer));
         }
     }
 
@@ -92,12 +92,21 @@ public final class RepairService implements HostedReplicas.Repairs {
         scrubs.forEach(LogDirectoryScrubber::start);
     }
 
+    /** Changes the rate of the scrub. 0 pauses it. One thread at a time. */
+    public void limitScrubTo(long bytesPerSecond) {
+        ScrubConfig former = config;
+        if (bytesPerSecond != former.bytesPerSecond()) {
+            config = new ScrubConfig(bytesPerSecond, former.intervalMs());
+            scrubs.forEach(LogDirectoryScrubber::rateChanged);
+        }
+    }
+
     public void stop() {
         cleaner.stop();
         repairers.values().forEach(LogDirectoryRepairer::stop);
     }
 
-    /** Returns the scrub of each directory, or an empty list if scrubbing is disabled. */
+    /** Returns the scrub of each directory, also while its rate is 0. */
     public List<LogDirectoryScrubber> scrubs() {
         return List.copyOf(scrubs);
     }

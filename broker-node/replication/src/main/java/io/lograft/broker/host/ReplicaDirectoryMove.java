@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +65,7 @@ final class ReplicaDirectoryMove {
             EventLoop loop,
             HostedReplicas replicas,
             Executor thread,
-            long bytesPerSecond,
+            LongSupplier bytesPerSecond,
             CountDownLatch stopped) {
         boolean isStopped() {
             return stopped.getCount() == 0;

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,7 @@ final class ReplicaRepairer {
             EventLoop loop,
             Executor thread,
             RepairSourceClient sources,
-            ScrubConfig rate,
+            Supplier<ScrubConfig> rate,
             AtomicLong findings,
             AtomicLong patches) {}
 
@@ -173,7 +174,7 @@ final class ReplicaRepairer {
                         context.sources().verify(replica, peer, offset),
                         response -> {
                             core.peerVerified(response.getNextOffset(), response.getLogEndOffset());
-                            later(context.rate().pauseMs(response.getSizeBytes()), stepEnded);
+                            later(context.rate().get().pauseMs(response.getSizeBytes()), stepEnded);
                         },
                         core::peerVerificationFailed);
             case RepairStep.TransferLeadership() -> {

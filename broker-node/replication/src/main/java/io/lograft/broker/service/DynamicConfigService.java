@@ -4,6 +4,7 @@ import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -41,8 +42,7 @@ public final class DynamicConfigService {
         }
         return TopicAdminService.checkSizes("'" + owner.name() + "'", set, removed)
                 .or(() -> refusalOfPolicy(owner, set))
-                .or(() -> SettingLimitChecker.refusal(owner, set)
-                        .filter(any -> onExcess == SettingLimitChecker.OnExcess.REFUSE))
+                .or(() -> SettingLimitChecker.refusal(owner, set, onExcess))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);
@@ -81,6 +81,8 @@ public final class DynamicConfigService {
 
     private static boolean isAnnounced(String key) {
         Setting<?> setting = SettingTable.ofBrokers().get(key);
-        return setting != null && setting.isAnnounced();
+        return setting != null
+                ? setting.isAnnounced()
+                : DurabilityDefaults.ofFileKey(key).isPresent();
     }
 }

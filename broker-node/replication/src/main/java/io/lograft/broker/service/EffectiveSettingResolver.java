@@ -1,12 +1,14 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.SettingLayers;
+import io.lograft.metadata.control.SettingLayers.Layer;
+import io.lograft.metadata.control.SettingLayers.Source;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
-import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.SettingValue;
 import java.time.Duration;
@@ -17,34 +19,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Resolves the effective value of each setting on this broker, and its source, for describe-configs requests of both
- * protocols. Pure.
+ * protocols. It gives the broker's configuration to {@link SettingLayers}, which knows the order of the sources. Pure.
  *
  * @param configured the broker's configuration by key; a default has the origin "default"
  */
 public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> configured) {
     private static final String DEFAULT_ORIGIN = "default";
-
-    /** Where a value comes from. An earlier one overrides a later one. */
-    public enum Source {
-        TOPIC,
-        GROUP,
-        THIS_BROKER,
-        ALL_BROKERS,
-        CONFIGURATION,
-        DEFAULT
-    }
-
-    /**
-     * One value of a setting.
-     *
-     * @param key the name under which it is set
-     * @param origin its source, for people
-     */
-    public record Layer(String key, String plain, Source source, String origin) {}
 
     /** A setting with its values. The first one holds; there is none if the setting is not set and has no default. */
     public record Layered(String name, Setting<?> setting, List<Layer> layers) {}
@@ -59,70 +42,77 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
 
     /** All settings of this broker. */
     public List<Layered> brokerLayers(ClusterImage image) {
+        SettingLayers layers = new SettingLayers(image, self);
         return SettingTable.ofBrokers().values().stream()
-                .map(setting -> new Layered(setting.key(), setting, concat(running(image, setting), started(setting))))
+                .map(setting -> new Layered(setting.key(), setting, layers.ofBroker(setting, started(setting))))
                 .toList();
     }
 
     /** The settings that were changed for all running brokers. */
     public List<Layered> allBrokersLayers(ClusterImage image) {
-        return SettingTable.ofBrokers().values().stream()
-                .map(setting -> new Layered(setting.key(), setting, ofAllBrokers(image, setting)))
+        return brokerLayers(image).stream()
+                .map(all -> new Layered(
+                        all.name(),
+                        all.setting(),
+                        all.layers().stream()
+                                .filter(layer -> layer.source() == Source.ALL_BROKERS)
+                                .toList()))
                 .filter(layered -> !layered.layers().isEmpty())
                 .toList();
     }
 
     public List<Layered> topicLayers(ClusterImage image, TopicImage topic) {
-        SortedMap<String, String> own = topic.ownSettings();
-        // Tools copy a topic's own settings to other clusters, and delete those that they did not set.
-        for (Setting<?> ofEveryTopic : List.of(TopicSettingTable.MIN_INSYNC_REPLICAS, TopicSettingTable.FLUSH_MODE)) {
-            if (!topic.configs().containsKey(ofEveryTopic.topicKey())) {
-                own.remove(
-                        ofEveryTopic.topicKey(),
-                        started(ofEveryTopic).getFirst().plain());
-            }
-        }
-        // Changes for running brokers do not reach the brokers' own topics.
-        return topicLayers(topic.internal() ? Optional.empty() : Optional.of(image), own);
+        return topicLayers(image, topic.configs(), topic.ownSettings(), topic.internal());
     }
 
     /** Returns the settings that a new topic would have with these overrides. */
     public List<Layered> newTopicLayers(ClusterImage image, Map<String, String> own) {
-        return topicLayers(Optional.of(image), own);
+        return topicLayers(image, own, DurabilityDefaults.layered(Map.of(), own), false);
     }
 
-    private List<Layered> topicLayers(Optional<ClusterImage> image, Map<String, String> own) {
+    /**
+     * Tools copy a topic's own settings to other clusters, and delete those that they did not set. So an effective value
+     * that was not declared counts as the topic's own only if it differs from the inherited one. That happens with {@code
+     * flush.ms}, and before the cluster has {@link DurabilityDefaults}.
+     */
+    private List<Layered> topicLayers(
+            ClusterImage image, Map<String, String> declared, Map<String, String> effective, boolean isInternal) {
+        SettingLayers layers = new SettingLayers(image, self);
         List<Layered> all = new ArrayList<>();
         SettingTable.ofTopics().forEach((key, setting) -> {
-            List<Layer> layers = new ArrayList<>(layer(setting, key, own, Source.TOPIC, "topic"));
-            image.ifPresent(metadata -> layers.addAll(running(metadata, setting)));
-            layers.addAll(started(setting));
-            if (!layers.isEmpty()) {
-                all.add(new Layered(key, setting, layers));
+            List<Layer> found = layers.ofTopic(setting, effective, isInternal, started(setting));
+            boolean isInherited = effective.containsKey(key)
+                    && !declared.containsKey(key)
+                    && found.get(0).plain().equals(found.get(1).plain());
+            if (!found.isEmpty()) {
+                all.add(new Layered(key, setting, isInherited ? found.subList(1, found.size()) : found));
             }
         });
         return all;
     }
 
     public List<Layered> groupLayers(ClusterImage image, String group) {
-        Map<String, String> own = image.settings(SettingsOwner.group(group));
+        SettingLayers layers = new SettingLayers(image, self);
         return SettingTable.ofGroups().entrySet().stream()
                 .map(row -> new Layered(
-                        row.getKey(),
-                        row.getValue(),
-                        concat(
-                                layer(row.getValue(), row.getKey(), own, Source.GROUP, "group"),
-                                started(row.getValue()))))
+                        row.getKey(), row.getValue(), layers.ofGroup(row.getValue(), group, started(row.getValue()))))
                 .toList();
     }
 
     /** Returns this broker's settings for display, with configured values as they were written. */
     public SortedMap<String, SettingValue> ofBroker(ClusterImage image) {
         SortedMap<String, SettingValue> settings = new TreeMap<>(configured);
-        SettingTable.ofBrokers()
-                .forEach((key, setting) -> running(image, setting).stream()
-                        .findFirst()
-                        .ifPresent(layer -> settings.put(key, new SettingValue(layer.plain(), layer.origin()))));
+        SettingLayers layers = new SettingLayers(image, self);
+        SettingTable.ofBrokers().forEach((key, setting) -> {
+            // This runs for each change of the metadata, so the file is parsed only where the metadata have a value.
+            if (!layers.ofBroker(setting, List.of()).isEmpty()) {
+                List<Layer> started = started(setting);
+                Layer holding = layers.ofBroker(setting, started).getFirst();
+                if (!started.contains(holding)) {
+                    settings.put(key, new SettingValue(holding.plain(), holding.origin()));
+                }
+            }
+        });
         return settings;
     }
 
@@ -132,8 +122,7 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
      */
     public SortedMap<String, SettingValue> ofTopic(ClusterImage image, TopicImage topic) {
         SortedMap<String, SettingValue> settings = new TreeMap<>();
-        for (Layered layered :
-                topicLayers(topic.internal() ? Optional.empty() : Optional.of(image), topic.ownSettings())) {
+        for (Layered layered : topicLayers(image, topic)) {
             Layer holding = layered.layers().getFirst();
             if (layered.setting().section() != SettingSection.COMPATIBILITY || holding.source() == Source.TOPIC) {
                 settings.put(layered.name(), new SettingValue(holding.plain(), holding.origin()));
@@ -142,27 +131,6 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
         MirrorStateAsTopicSettings.of(image, topic.id())
                 .forEach((key, value) -> settings.put(key, new SettingValue(value, "mirror")));
         return settings;
-    }
-
-    /** The values that were set while brokers run. Of any other setting the metadata have only a copy. */
-    private List<Layer> running(ClusterImage image, Setting<?> setting) {
-        if (!setting.changesAtRunTime()) {
-            return List.of();
-        }
-        Map<String, String> own = image.settings(SettingsOwner.broker(self));
-        return concat(
-                layer(setting, setting.key(), own, Source.THIS_BROKER, "this broker"), ofAllBrokers(image, setting));
-    }
-
-    private static List<Layer> ofAllBrokers(ClusterImage image, Setting<?> setting) {
-        return layer(
-                setting, setting.key(), image.settings(SettingsOwner.ALL_BROKERS), Source.ALL_BROKERS, "all brokers");
-    }
-
-    private static List<Layer> layer(
-            Setting<?> setting, String key, Map<String, String> values, Source source, String origin) {
-        String value = values.get(key);
-        return value == null ? List.of() : List.of(new Layer(key, setting.plainIfUnderstood(value), source, origin));
     }
 
     /** The value that the broker started with, or the default. */
@@ -193,9 +161,5 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
             }
         }
         return layers;
-    }
-
-    private static List<Layer> concat(List<Layer> first, List<Layer> second) {
-        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

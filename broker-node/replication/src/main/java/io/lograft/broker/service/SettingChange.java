@@ -3,14 +3,14 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.FlushMode;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -25,10 +25,6 @@ import java.util.TreeSet;
  * @param removed the keys that return to their defaults
  */
 public record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
-    /** Kafka's bounds on unflushed records. The flush mode {@code commit} satisfies any value of them. */
-    private static final List<Setting<Long>> FLUSH_BOUNDS =
-            List.of(KafkaCompatibilitySettingTable.FLUSH_MESSAGES, KafkaCompatibilitySettingTable.FLUSH_MS);
-
     private static final List<Setting<?>> SAFEGUARDS =
             List.of(RemoteStorageSettingTable.REMOTE_STORAGE, TopicSettingTable.READ_ONLY);
 
@@ -37,11 +33,9 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         SettingChange change = plain(SettingTable.ofTopics(), written, removed);
         // As in Kafka, removing a setting that does not exist does nothing.
         change.removed.removeIf(key -> !SettingTable.ofTopics().containsKey(key) && !written.containsKey(key));
-        for (Setting<Long> bound : FLUSH_BOUNDS) {
-            String value = change.set.get(bound.topicKey());
-            if (value != null && !value.equals(bound.defaultText().orElseThrow())) {
-                change.set.putIfAbsent(TopicSettingTable.FLUSH_MODE.topicKey(), "commit");
-            }
+        // From metadata version 8 on, the quorum derives the flush mode from these bounds.
+        if (DurabilityDefaults.boundsFlushes(change.set) && !Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)) {
+            change.set.putIfAbsent(TopicSettingTable.FLUSH_MODE.topicKey(), DurabilityDefaults.text(FlushMode.COMMIT));
         }
         if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
             SettingTable.ofTopics().forEach((key, setting) -> {
@@ -58,14 +52,18 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
     }
 
     /**
-     * Replaces a removed flush mode or {@code min.insync.replicas} with the broker's default, because every topic must
-     * have both.
+     * Adds the default of a removed flush mode or {@code min.insync.replicas}, because every topic must have both. A new
+     * bound on unflushed records replaces the topic's own flush mode.
      */
     SettingChange withDefaults(TopicDefaults defaults, int metadataVersion) {
         SettingChange change = new SettingChange(new TreeMap<>(set), new TreeSet<>(removed));
         String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
-        if (change.removed.remove(flushMode)) {
-            change.set.putIfAbsent(flushMode, defaults.flushMode().name().toLowerCase(Locale.ROOT));
+        boolean isBounded = DurabilityDefaults.boundsFlushes(set);
+        if ((change.removed.remove(flushMode) || isBounded) && !set.containsKey(flushMode)) {
+            change.set.put(flushMode, DurabilityDefaults.text(isBounded ? FlushMode.COMMIT : defaults.flushMode()));
+            if (Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)) {
+                change.removed.add(flushMode);
+            }
         }
         String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
         if (removed.contains(minimum) && !set.containsKey(minimum)) {

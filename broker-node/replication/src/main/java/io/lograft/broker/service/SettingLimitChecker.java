@@ -19,7 +19,7 @@ import java.util.function.Function;
  * unchanged, and accept the settings that mirrors and restores copy. Does no I/O.
  */
 public final class SettingLimitChecker {
-    /** How a client's change with an unsupported value is handled. */
+    /** How a client's change is handled that sets a greater batch size than brokers support. */
     public enum OnExcess {
         REFUSE,
         LOWER;
@@ -35,13 +35,13 @@ public final class SettingLimitChecker {
     private SettingLimitChecker() {}
 
     /** Returns a refusal if a topic setting, as written by the user, exceeds a limit. */
-    static Optional<MetadataCommandReply> refusalOfTopic(Map<String, String> written) {
-        return refusal(ofTopic(written));
+    static Optional<MetadataCommandReply> refusalOfTopic(Map<String, String> written, OnExcess onExcess) {
+        return refusal(ofTopic(written), onExcess);
     }
 
     /** Returns a refusal if a broker or group setting exceeds a limit. */
-    static Optional<MetadataCommandReply> refusal(SettingsOwner owner, Map<String, String> written) {
-        return refusal(of(owner, written));
+    static Optional<MetadataCommandReply> refusal(SettingsOwner owner, Map<String, String> written, OnExcess onExcess) {
+        return refusal(of(owner, written), onExcess);
     }
 
     /** Returns a refusal if a group's session timeout is outside the range that this broker allows. */
@@ -81,8 +81,14 @@ public final class SettingLimitChecker {
         return excesses(
                 key -> owner.kind() == SettingsOwner.Kind.GROUP
                         ? SettingTable.ofGroups().get(key)
-                        : SettingTable.ofBrokers().get(SettingTable.brokerKey(key)),
+                        : changeableOfBrokers(key),
                 settings);
+    }
+
+    /** Returns null for a setting that cannot be changed at run time, which the quorum refuses whatever its value is. */
+    private static Setting<?> changeableOfBrokers(String key) {
+        Setting<?> setting = SettingTable.ofBrokers().get(SettingTable.brokerKey(key));
+        return setting != null && setting.changesAtRunTime() ? setting : null;
     }
 
     private static List<Excess> excesses(Function<String, Setting<?>> table, Map<String, String> settings) {
@@ -105,14 +111,20 @@ public final class SettingLimitChecker {
         }
     }
 
-    private static Optional<MetadataCommandReply> refusal(List<Excess> excesses) {
+    private static Optional<MetadataCommandReply> refusal(List<Excess> excesses, OnExcess onExcess) {
+        String lowering =
+                ". Brokers with " + ProducedRecordSettingTable.MESSAGE_BYTES_EXCESS.key() + "=lower take that instead";
         return excesses.stream()
+                .filter(excess -> onExcess == OnExcess.REFUSE || !isBatchSize(excess))
                 .findFirst()
                 .map(excess -> MetadataCommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
                         excess.key() + "=" + excess.written() + " is beyond what Lograft supports; the limit is "
-                                + excess.effective() + ". Brokers with "
-                                + ProducedRecordSettingTable.MESSAGE_BYTES_EXCESS.key()
-                                + "=lower take that instead"));
+                                + excess.effective() + (isBatchSize(excess) ? lowering : "")));
+    }
+
+    private static boolean isBatchSize(Excess excess) {
+        Setting<Integer> batchSize = ProducedRecordSettingTable.MESSAGE_BYTES_MAX;
+        return excess.key().equals(batchSize.key()) || excess.key().equals(batchSize.topicKey());
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
@@ -192,8 +193,9 @@ public final class TopicAdminService {
     public CompletableFuture<MetadataCommandReply> alter(
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         return submit(name, set, removed, () -> {
-            int version = image.get().metadataVersion();
-            SettingChange change = SettingChange.ofTopic(set, removed, version).withDefaults(defaults, version);
+            ClusterImage now = image.get();
+            SettingChange change = SettingChange.ofTopic(set, removed, now.metadataVersion())
+                    .withDefaults(DurabilityDefaults.over(defaults, now), now.metadataVersion());
             return new MetadataCommand.AlterTopic(name, change.set(), change.removed(), validateOnly);
         });
     }
@@ -204,8 +206,7 @@ public final class TopicAdminService {
         return (name.length() > TopicNameAndConfigValidator.NAME_CHARS_MAX
                         ? TopicNameAndConfigValidator.checkName(name)
                         : checkSizes("topic '" + name + "'", settings, keys)
-                                .or(() -> SettingLimitChecker.refusalOfTopic(settings)
-                                        .filter(any -> onExcess == SettingLimitChecker.OnExcess.REFUSE)))
+                                .or(() -> SettingLimitChecker.refusalOfTopic(settings, onExcess)))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> submit(command.get()));
     }

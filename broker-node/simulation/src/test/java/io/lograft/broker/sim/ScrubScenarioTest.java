@@ -72,6 +72,24 @@ class ScrubScenarioTest {
     }
 
     @Test
+    void theScrubPausesAndResumesWithItsRate() {
+        tell(FAST, () -> {
+            RepairService repairs = cluster.process(1).member().repairs();
+            for (long slowRate : List.of(0L, 1L)) {
+                repairs.limitScrubTo(slowRate);
+                pass(3_000);
+                long verified = scrub(1).verifiedBytes();
+                pass(3_000);
+                assertThat(scrub(1).verifiedBytes()).isEqualTo(verified);
+
+                repairs.limitScrubTo(FAST.bytesPerSecond());
+                pass(3_000);
+                assertThat(scrub(1).verifiedBytes()).isGreaterThan(verified);
+            }
+        });
+    }
+
+    @Test
     void withoutAGoodCopyNoReplicaIsGivenUpUntilOneAppears() {
         tell(FAST, () -> {
             int epoch = partition().partitionEpoch();

@@ -15,16 +15,12 @@ import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMigrationPolicy;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheConfig;
-import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.transaction.TransactionSettings;
-import io.lograft.broker.validation.CompressionRules;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.TimestampRules;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -42,7 +38,6 @@ import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.metadata.setting.TransactionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
-import io.lograft.record.Compression;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -275,28 +270,24 @@ final class BrokerConfigBuilder {
     }
 
     private StorageConfig storage() throws ConfigException {
-        int segmentBytesMax = values.value(StorageSettingTable.SEGMENT_BYTES);
-        // May be above the size of a segment: a batch that is so large has a segment to itself.
-        int messageBytesMax = values.value(ProducedRecordSettingTable.MESSAGE_BYTES_MAX);
-        LogConfig log = new LogConfig(
-                segmentBytesMax,
-                Duration.ofMillis(values.millisOrHours(StorageSettingTable.ROLL_MS, StorageSettingTable.ROLL_HOURS)),
-                values.value(StorageSettingTable.INDEX_INTERVAL_BYTES),
-                LogTailCacheConfig.within(heap),
-                values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY),
-                new ProducerStateBudget(
+        Map<String, String> topicDefaults = values.topicDefaults();
+        LogConfig log = LogConfig.DEFAULTS
+                .withTail(LogTailCacheConfig.within(heap))
+                .withProducerExpiry(values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY))
+                .withProducerBudget(new ProducerStateBudget(
                         values.optional(ProducedRecordSettingTable.PRODUCER_STATES_MAX)
                                 .orElse(heap.plan().producerStatesMax()),
                         values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY_MIN),
                         heap.plan().heapBytes(),
-                        heap.account(MemoryBudgetCategory.PRODUCERS)),
-                LogConfig.Timestamps.of(values.value(ProducedRecordSettingTable.TIMESTAMP_TYPE)),
-                cleanup());
+                        heap.account(MemoryBudgetCategory.PRODUCERS)))
+                .withCleanup(CleanupConfig.DEFAULTS.with(
+                        new DeletionHold(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY))))
+                .with(topicDefaults);
         int cores = Runtime.getRuntime().availableProcessors();
         return new StorageConfig(
                 values.value(BrokerConfigKeys.LOG_DIRS),
                 log,
-                produce(messageBytesMax),
+                ProduceRules.of(ProduceRules.BATCH_BYTES_LIMIT).with(topicDefaults, false),
                 values.optional(StorageSettingTable.RECOVERY_THREADS).orElse(cores),
                 values.optional(StorageSettingTable.OPEN_FILES_MAX),
                 new JournalConfig(values.value(StorageSettingTable.JOURNAL_BYTES)),
@@ -307,38 +298,6 @@ final class BrokerConfigBuilder {
                         new ScrubConfig(
                                 values.value(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
                                 values.value(StorageSettingTable.SCRUB_INTERVAL_MS))));
-    }
-
-    private ProduceRules produce(int messageBytesMax) throws ConfigException {
-        return new ProduceRules(
-                messageBytesMax,
-                new CompressionRules(
-                        CompressionRules.typeOf(values.value(ProducedRecordSettingTable.COMPRESSION_TYPE)),
-                        Map.of(
-                                Compression.GZIP, values.value(ProducedRecordSettingTable.GZIP_LEVEL),
-                                Compression.LZ4, values.value(ProducedRecordSettingTable.LZ4_LEVEL),
-                                Compression.ZSTD, values.value(ProducedRecordSettingTable.ZSTD_LEVEL))),
-                new TimestampRules(
-                        values.value(ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX),
-                        values.value(ProducedRecordSettingTable.TIMESTAMP_AFTER_MAX)));
-    }
-
-    private CleanupConfig cleanup() throws ConfigException {
-        RetentionConfig retention = new RetentionConfig(
-                values.millisOrHours(RetentionSettingTable.RETENTION_MS, RetentionSettingTable.RETENTION_HOURS),
-                values.value(RetentionSettingTable.RETENTION_BYTES));
-        CompactionConfig compaction = new CompactionConfig(
-                values.value(RetentionSettingTable.CLEANER_RATIO),
-                values.value(RetentionSettingTable.CLEANER_LAG_MIN),
-                values.value(RetentionSettingTable.CLEANER_LAG_MAX),
-                values.value(RetentionSettingTable.CLEANER_TOMBSTONES));
-        Set<String> policies = values.value(RetentionSettingTable.CLEANUP_POLICY);
-        return new CleanupConfig(
-                        policies.contains(RetentionSettingTable.DELETE),
-                        policies.contains(RetentionSettingTable.COMPACT),
-                        retention,
-                        compaction)
-                .with(new DeletionHold(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY)));
     }
 
     private CleanerConfig cleaner() throws ConfigException {

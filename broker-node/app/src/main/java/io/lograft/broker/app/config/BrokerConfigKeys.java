@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.broker.service.policy.TopicPolicy;
+import io.lograft.metadata.control.ConnectionLimitSettings;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
@@ -142,16 +143,12 @@ final class BrokerConfigKeys {
 
     private static Map<String, Integer> countsByAddress(String text) {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        for (String part : text.isBlank() ? List.<String>of() : split(text)) {
-            int colon = part.lastIndexOf(':');
-            String count = part.substring(colon + 1).strip();
-            if (colon < 1 || !count.matches("[0-9]{1,10}")) {
-                throw new IllegalArgumentException("\"" + part + "\" is not HOST:COUNT");
-            }
-            String host = part.substring(0, colon).strip();
+        for (Map.Entry<String, Integer> given :
+                ConnectionLimitSettings.countsByHost(text).entrySet()) {
+            String host = given.getKey();
             try {
                 for (InetAddress address : InetAddress.getAllByName(host)) {
-                    counts.put(address.getHostAddress(), Math.clamp(Long.parseLong(count), 0, Integer.MAX_VALUE));
+                    counts.put(address.getHostAddress(), given.getValue());
                 }
             } catch (UnknownHostException unknown) {
                 throw new IllegalArgumentException(host, unknown);

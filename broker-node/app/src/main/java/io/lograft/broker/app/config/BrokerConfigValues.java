@@ -1,13 +1,17 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.report.SecretRedactor;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.model.SettingValue;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Gives typed access to a broker's settings, after they were merged from all configuration sources. A setting that is
@@ -30,8 +34,28 @@ final class BrokerConfigValues {
         return setting == null ? Optional.empty() : Optional.of(read(key, setting));
     }
 
+    /** Returns the layer that the configuration gives topics: the plain values, under their topic keys. */
+    Map<String, String> topicDefaults() throws ConfigException {
+        Map<String, String> defaults = new TreeMap<>();
+        for (Setting<?> setting : SettingTable.ofTopics().values()) {
+            if (setting.isInFile()) {
+                Optional<String> given = optional(setting)
+                        .map(valid -> setting.plain(settings.get(setting.key()).text()));
+                given.or(setting::defaultText).ifPresent(plain -> defaults.put(setting.topicKey(), plain));
+            }
+        }
+        defaults.put(
+                StorageSettingTable.ROLL_MS.topicKey(),
+                Long.toString(millisOrHours(StorageSettingTable.ROLL_MS, StorageSettingTable.ROLL_HOURS)));
+        defaults.put(
+                RetentionSettingTable.RETENTION_MS.topicKey(),
+                Long.toString(
+                        millisOrHours(RetentionSettingTable.RETENTION_MS, RetentionSettingTable.RETENTION_HOURS)));
+        return defaults;
+    }
+
     /** Milliseconds where they are given, else hours; -1 hours are -1. */
-    long millisOrHours(Setting<Long> millis, Setting<Integer> hours) throws ConfigException {
+    private long millisOrHours(Setting<Long> millis, Setting<Integer> hours) throws ConfigException {
         Optional<Long> given = optional(millis);
         long whole = value(hours);
         return given.orElse(whole < 0 ? -1 : Duration.ofHours(whole).toMillis());

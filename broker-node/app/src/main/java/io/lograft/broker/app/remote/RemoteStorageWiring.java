@@ -150,6 +150,10 @@ public final class RemoteStorageWiring implements AutoCloseable {
         return store;
     }
 
+    public RemoteTransferRateLimiter downloadThrottle() {
+        return downloadThrottle;
+    }
+
     public RemoteLogScheduler logs() {
         return logs;
     }

@@ -9,13 +9,23 @@ public final class CompactionThrottle {
     /** An idle time earns credit for at most this long. */
     private static final long CREDIT_NANOS_MAX = NANOS_PER_SECOND / 10;
 
-    private final double bytesPerSecond;
+    private double bytesPerSecond;
     private long freeAtNs;
     private boolean isStarted;
 
     /** {@code Double.MAX_VALUE} stands for no limit. */
     public CompactionThrottle(double bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
+    }
+
+    public double bytesPerSecond() {
+        return bytesPerSecond;
+    }
+
+    /** Changes the rate. The pause that the former rate still demands is dropped. */
+    public void limitTo(double newBytesPerSecond) {
+        isStarted &= Double.compare(newBytesPerSecond, bytesPerSecond) == 0;
+        bytesPerSecond = newBytesPerSecond;
     }
 
     /** Counts bytes that were moved; returns how many nanoseconds to pause before the next. */

@@ -1,5 +1,10 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.metadata.setting.RetentionSettingTable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 /**
  * A log's cleanup policy: whether and when old records are deleted or compacted. If both are off, all records are kept.
  *
@@ -35,5 +40,20 @@ public record CleanupConfig(
     /** Returns true if retention deletes records now. */
     public boolean expiresRecords() {
         return deletes && !isPaused;
+    }
+
+    CleanupConfig withLayer(Map<String, String> layer) {
+        Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(layer);
+        return new CleanupConfig(
+                policy.map(words -> words.contains(RetentionSettingTable.DELETE))
+                        .orElse(deletes),
+                policy.map(words -> words.contains(RetentionSettingTable.COMPACT))
+                        .orElse(compacts),
+                new RetentionConfig(
+                        RetentionSettingTable.RETENTION_MS.ofTopic(layer).orElse(retention.ms()),
+                        RetentionSettingTable.RETENTION_BYTES.ofTopic(layer).orElse(retention.bytes())),
+                compaction.withLayer(layer),
+                hold,
+                isPaused);
     }
 }

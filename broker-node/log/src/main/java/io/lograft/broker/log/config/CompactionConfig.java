@@ -2,6 +2,7 @@ package io.lograft.broker.log.config;
 
 import io.lograft.metadata.setting.RetentionSettingTable;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * A log's compaction settings: when compaction runs, and how long records and tombstones are safe from it.
@@ -35,5 +36,20 @@ public record CompactionConfig(
     /** Creates the settings of a user's topic. */
     public CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs) {
         this(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, false, RestoreHoldConfig.NONE);
+    }
+
+    CompactionConfig withLayer(Map<String, String> layer) {
+        return new CompactionConfig(
+                RetentionSettingTable.CLEANER_RATIO.ofTopic(layer).orElse(dirtyRatioMin),
+                RetentionSettingTable.CLEANER_LAG_MIN.ofTopic(layer).orElse(lagMinMs),
+                RetentionSettingTable.CLEANER_LAG_MAX.ofTopic(layer).orElse(lagMaxMs),
+                RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(layer).orElse(tombstoneMs),
+                isOfCoordinator,
+                restoreHold);
+    }
+
+    /** Returns these settings for a log that may be a coordinator's, and whose records restore points may hold. */
+    public CompactionConfig withRole(boolean ofCoordinator, RestoreHoldConfig hold) {
+        return new CompactionConfig(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, ofCoordinator, hold);
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * Settings of one partition's log.
@@ -127,5 +128,29 @@ public record LogConfig(
     public LogConfig withProducerBudget(ProducerStateBudget budget) {
         return new LogConfig(
                 segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, budget, timestamps, cleanup);
+    }
+
+    public LogConfig withProducerExpiry(Duration expiry) {
+        return new LogConfig(
+                segmentBytes, segmentAge, indexIntervalBytes, tail, expiry, producerBudget, timestamps, cleanup);
+    }
+
+    /** Returns this config with a layer of validated settings on top, which are under their topic keys. */
+    public LogConfig with(Map<String, String> layer) {
+        return new LogConfig(
+                StorageSettingTable.SEGMENT_BYTES.ofTopic(layer).orElse(segmentBytes),
+                StorageSettingTable.ROLL_MS
+                        .ofTopic(layer)
+                        .map(Duration::ofMillis)
+                        .orElse(segmentAge),
+                StorageSettingTable.INDEX_INTERVAL_BYTES.ofTopic(layer).orElse(indexIntervalBytes),
+                tail,
+                producerExpiry,
+                producerBudget,
+                ProducedRecordSettingTable.TIMESTAMP_TYPE
+                        .ofTopic(layer)
+                        .map(Timestamps::of)
+                        .orElse(timestamps),
+                cleanup.withLayer(layer));
     }
 }

@@ -106,6 +106,16 @@ final class CompactionPolicyTest {
     }
 
     @Test
+    void onlyAnotherRateDropsThePauseThatIsOwed() {
+        CompactionThrottle throttle = new CompactionThrottle(1_000);
+        long owedNs = throttle.moved(1_000_000, 0);
+        throttle.limitTo(1_000);
+        assertThat(throttle.moved(0, 0)).isEqualTo(owedNs);
+        throttle.limitTo(2_000);
+        assertThat(throttle.moved(2_000, 0)).isEqualTo(900_000_000L);
+    }
+
+    @Test
     void theThrottleHoldsTheRate() {
         CompactionThrottle throttle = new CompactionThrottle(1_000);
         long nowNs = 5_000_000_000L;

@@ -14,6 +14,7 @@ import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -208,8 +209,8 @@ public final class AlterConfigsHandlers {
                 .flatMap(setting -> setting.layers().stream())
                 // The request may be about other brokers than this one.
                 .filter(layer -> resource.resourceType() == KafkaProtocolConstants.TOPIC_CONFIG
-                        || layer.source() != EffectiveSettingResolver.Source.THIS_BROKER)
-                .map(EffectiveSettingResolver.Layer::plain)
+                        || layer.source() != SettingLayers.Source.THIS_BROKER)
+                .map(SettingLayers.Layer::plain)
                 .findFirst()
                 .orElse("");
         return overrides(resource.resourceType(), resource.resourceName()).getOrDefault(key, inherited);

@@ -10,11 +10,12 @@ import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.EffectiveSettingResolver.Layered;
-import io.lograft.broker.service.EffectiveSettingResolver.Source;
 import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.broker.service.UserAclQuotaChangeService;
+import io.lograft.metadata.control.SettingLayers.Source;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingType;
+import io.lograft.metadata.setting.StorageSettingTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -136,8 +137,7 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
         }
         for (Layered layered :
                 name.isEmpty() ? sources.allBrokersLayers(cluster.image()) : sources.brokerLayers(cluster.image())) {
-            // Kafka leaves out a throttle that is not set, and tools parse any that they find as a number.
-            if (layered.layers().isEmpty() && !layered.setting().isInFile()) {
+            if (isUnsetThrottle(layered)) {
                 continue;
             }
             DescribeConfigsResourceResult config =
@@ -148,6 +148,13 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
                 result.configs().add(config.duplicate().setName(kafkaKey));
             }
         }
+    }
+
+    /** Kafka leaves out a throttle that is not set, and tools take any that they find for an operator's. */
+    private static boolean isUnsetThrottle(Layered layered) {
+        return layered.setting().equals(StorageSettingTable.MOVE_BYTES_PER_SECOND)
+                ? layered.layers().getFirst().source() == Source.DEFAULT
+                : layered.layers().isEmpty() && !layered.setting().isInFile();
     }
 
     private static void refuse(DescribeConfigsResult result, Errors error, String message) {

@@ -17,6 +17,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -100,6 +101,30 @@ final class AlterConfigsHandlersTest {
         assertThat(broker.metadata().image().areDeletionsPaused()).isTrue();
         assertThat(alter(BROKER, "", DELETE, "deletions.paused", null)).isEqualTo(Errors.NONE);
         assertThat(broker.metadata().image().areDeletionsPaused()).isFalse();
+    }
+
+    @Test
+    void aTopicFollowsTheClustersDurabilityAndShowsItsSource() {
+        assertThat(alter(BROKER, "", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("os of 3, commit of 5");
+        assertThat(alter(BROKER, "1", SET, "flush.mode", "os")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(BROKER, "1", SET, "file.flush.mode", "os")).isEqualTo(Errors.INVALID_CONFIG);
+
+        assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("os of 1, os of 3, commit of 5");
+        assertThat(alter(TOPIC, "orders", SET, "flush.ms", "5")).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 1, os of 3, commit of 5");
+
+        assertThat(alter(BROKER, "", DELETE, "flush.mode", null)).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+    }
+
+    @Test
+    void theRateOfMovesIsDescribedOnlyWhileItIsSet() {
+        String rate = "replica.alter.log.dirs.io.max.bytes.per.second";
+        assertThat(describe(BROKER, "1")).doesNotContainKey(rate);
+        assertThat(alter(BROKER, "1", SET, rate, "1000000")).isEqualTo(Errors.NONE);
+        assertThat(described(BROKER, "1", rate)).isEqualTo("1000000 of 2, 104857600 of 5");
     }
 
     @Test
@@ -283,6 +308,7 @@ final class AlterConfigsHandlersTest {
         assertThat(all.keySet())
                 .containsAll(SettingTable.ofBrokers().values().stream()
                         .filter(Setting::isInFile)
+                        .filter(setting -> !setting.equals(StorageSettingTable.MOVE_BYTES_PER_SECOND))
                         .map(Setting::key)
                         .toList())
                 .contains("node.id", "log.dirs", "listeners");

@@ -315,13 +315,7 @@ public final class RemoteLogReader implements FetchBatchSource {
 
     /** Completes when the quota lets a download begin. It keeps its room in the cache meanwhile, which bounds the wait. */
     private CompletableFuture<Void> throttle(int sizeBytes) {
-        long delayMs = rateLimiter.reserve(sizeBytes, loop.clock().nowMs());
-        if (delayMs == 0) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<Void> turn = new CompletableFuture<>();
-        loop.schedule(delayMs, () -> turn.complete(null));
-        return turn;
+        return rateLimiter.turn(sizeBytes, loop);
     }
 
     private final class PartitionOrigin implements RemoteChunkCache.Origin {

@@ -7,7 +7,8 @@ import io.lograft.broker.remote.format.BackedUpRetentionSettings;
 import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +34,8 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
         for (SettingsOwner owner : saved.settingsOwners()) {
             SortedMap<String, String> missing = new TreeMap<>(saved.settings(owner));
             missing.keySet().removeAll(present.settings(owner).keySet());
+            // The files of this cluster's brokers apply, not those of the lost ones.
+            missing.keySet().removeIf(key -> DurabilityDefaults.ofFileKey(key).isPresent());
             if (owner.kind() != SettingsOwner.Kind.BROKER && !missing.isEmpty()) {
                 commands.add(new MetadataCommand.AlterSettings(owner, missing, new TreeSet<>(), false));
             }
@@ -45,8 +48,8 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
      * cleanup configuration.
      */
     Map<String, String> topicDefaults(CleanupConfig configured) {
-        Map<String, String> defaults = DynamicSettings.topicDefaults(saved, SettingsOwner.ALL_BROKERS);
-        defaults.putAll(DynamicSettings.topicDefaults(present, SettingsOwner.ALL_BROKERS));
+        Map<String, String> defaults = SettingLayers.topicDefaults(saved);
+        defaults.putAll(SettingLayers.topicDefaults(present));
         return BackedUpRetentionSettings.withDefaults(defaults, configured);
     }
 

@@ -160,4 +160,9 @@ public final class RemoteLogScheduler {
             }
         }
     }
+
+    /** Applies another upload rate and producer expiry. Need not run on the loop. */
+    public void reconfigure(long uploadBytesPerSecond, long producerExpiryMs) {
+        uploads.reconfigure(uploadBytesPerSecond, producerExpiryMs);
+    }
 }

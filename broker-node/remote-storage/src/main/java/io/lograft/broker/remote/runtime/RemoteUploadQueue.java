@@ -33,7 +33,7 @@ public final class RemoteUploadQueue {
             Supplier<CompletableFuture<RemoteLogEvent>> transfer, CompletableFuture<RemoteLogEvent> result) {}
 
     private final RemoteStorageContext context;
-    private final RemoteLogScheduler.Settings settings;
+    private volatile RemoteLogScheduler.Settings settings;
     private final RemoteTransferRateLimiter rateLimiter;
 
     /** Each partition has at most one request. */
@@ -46,6 +46,14 @@ public final class RemoteUploadQueue {
         this.context = context;
         this.settings = settings;
         this.rateLimiter = new RemoteTransferRateLimiter(settings.uploadBytesPerSecond());
+    }
+
+    /** Applies another rate and producer expiry to the uploads that begin from now on. One thread at a time. */
+    void reconfigure(long bytesPerSecond, long producerExpiryMs) {
+        RemoteLogScheduler.Settings former = settings;
+        settings = new RemoteLogScheduler.Settings(
+                former.limits(), bytesPerSecond, former.topicDeleteDelayMs(), producerExpiryMs);
+        rateLimiter.limitTo(bytesPerSecond);
     }
 
     CompletableFuture<RemoteLogEvent> add(TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
@@ -139,14 +147,9 @@ public final class RemoteUploadQueue {
     private CompletableFuture<RemoteLogEvent> store(RemoteObjectBuilder.Finished finished, RemoteLogEvent result) {
         long bytes = finished.object().storedBytes();
         heldBytes.addAndGet(bytes);
-        CompletableFuture<Void> turn = new CompletableFuture<>();
-        context.loop()
-                .execute(() -> context.loop()
-                        .schedule(
-                                rateLimiter.reserve(
-                                        bytes, context.loop().clock().nowMs()),
-                                () -> turn.complete(null)));
-        return turn.thenCompose(due -> context.store().put(finished.object().key(), finished.parts()))
+        return CompletableFuture.supplyAsync(() -> rateLimiter.turn(bytes, context.loop()), context.loop()::execute)
+                .thenCompose(turn -> turn)
+                .thenCompose(due -> context.store().put(finished.object().key(), finished.parts()))
                 .whenComplete((done, failure) -> heldBytes.addAndGet(-bytes))
                 .thenApply(done -> result);
     }

@@ -51,7 +51,7 @@ import org.slf4j.event.Level;
  * <p>All replicas are planned once in each backoff period. A replica is also planned after its run, and a coordinator's
  * log as soon as it has closed a segment.
  *
- * <p>{@link #start} and {@link #close} may be called by any thread; all else belongs to the compactor's thread.
+ * <p>{@link #start}, {@link #limitTo} and {@link #close} may be called by any thread; all else belongs to the compactor's thread.
  */
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -131,6 +131,13 @@ public final class Compactor implements AutoCloseable {
 
     public void start() {
         thread.execute(this::run);
+    }
+
+    /** Changes the rate that all compactors of this broker share, also for the runs in progress. */
+    public void limitTo(double bytesPerSecond) {
+        synchronized (throttle) {
+            throttle.limitTo(bytesPerSecond);
+        }
     }
 
     /** Stops the thread and abandons the work in progress, which has not changed any log. */
@@ -349,12 +356,9 @@ public final class Compactor implements AutoCloseable {
         return new Compaction.Host() {
             @Override
             public boolean throttle(long bytes) {
-                long pauseNs;
-                synchronized (throttle) {
-                    pauseNs = throttle.moved(bytes, System.nanoTime());
-                }
                 try {
-                    return !isStopped(pauseNs) && !partition.isStopped();
+                    pauseAfter(bytes);
+                    return !isStopped(0) && !partition.isStopped();
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return false;
@@ -386,6 +390,27 @@ public final class Compactor implements AutoCloseable {
                 }
             }
         };
+    }
+
+    /** Pauses as long as the rate demands for these bytes, or until the rate changes or this compactor stops. */
+    private void pauseAfter(long bytes) throws InterruptedException {
+        double rate;
+        long untilNs;
+        synchronized (throttle) {
+            long nowNs = System.nanoTime();
+            rate = throttle.bytesPerSecond();
+            untilNs = nowNs + throttle.moved(bytes, nowNs);
+        }
+        long leftNs = untilNs - System.nanoTime();
+        while (leftNs > 0 && hasRate(rate) && !isStopped(Math.min(leftNs, TimeUnit.MILLISECONDS.toNanos(POLL_MS)))) {
+            leftNs = untilNs - System.nanoTime();
+        }
+    }
+
+    private boolean hasRate(double bytesPerSecond) {
+        synchronized (throttle) {
+            return Double.compare(throttle.bytesPerSecond(), bytesPerSecond) == 0;
+        }
     }
 
     /** Waits for disk space. Segments that this run has replaced count as free only after the next measurement. */

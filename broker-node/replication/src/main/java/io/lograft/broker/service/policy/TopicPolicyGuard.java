@@ -3,7 +3,8 @@ package io.lograft.broker.service.policy;
 import io.lograft.broker.service.policy.TopicPolicy.Violation;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -147,7 +148,7 @@ public final class TopicPolicyGuard {
         }
         // Applications create their topics at each start, and rely on TOPIC_ALREADY_EXISTS. That answer is not left to
         // the quorum, which may have deleted the topic by now.
-        return reply(name, ofTopic(image, name, create.configs(), shape, policy))
+        return reply(name, ofTopic(image, name, DurabilityDefaults.layered(Map.of(), create.configs()), shape, policy))
                 .map(refusal -> image.topic(name).isEmpty() ? refusal : exists(name));
     }
 
@@ -270,7 +271,7 @@ public final class TopicPolicyGuard {
     }
 
     private Optional<String> ofBroker(ClusterImage image, Setting<?> setting) {
-        return DynamicSettings.ofBroker(image, self, setting, configured);
+        return new SettingLayers(image, self).plainValue(setting, configured);
     }
 
     private static Optional<MetadataCommandReply> reply(String topic, List<Violation> violations) {

@@ -1,0 +1,123 @@
+package io.lograft.broker.app.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.SettingLimitChecker.OnExcess;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class RunTimeLimitsTest {
+    private static final SettingsOwner ALL = SettingsOwner.ALL_BROKERS;
+    private static final SettingsOwner SELF = SettingsOwner.broker(new BrokerId(1));
+
+    private ClusterImage image = ClusterImage.empty();
+
+    @BeforeEach
+    void formCluster() {
+        submit(new MetadataCommand.FormCluster("test", MetadataVersion.LATEST));
+        for (int id = 1; id <= 2; id++) {
+            UUID own = new UUID(7, id);
+            BrokerAddress address = new BrokerAddress("localhost", 7400 + id, "");
+            submit(new MetadataCommand.RegisterBroker(
+                    new BrokerId(id), own, "test", address, List.of(new DirectoryId(own)), true));
+        }
+    }
+
+    static Stream<String> limitKeys() {
+        return SettingTable.all().stream()
+                .filter(setting -> setting.change() == Setting.Change.AT_RUN_TIME_FROM_VERSION_8)
+                .map(Setting::key);
+    }
+
+    @ParameterizedTest
+    @MethodSource("limitKeys")
+    void aChangedLimitMeansWhatItMeansInAFile(String key) throws ConfigException {
+        String value = key.endsWith("overrides") ? "127.0.0.2:3, [::1]:4" : "5000";
+        RunTimeLimits usual = limits();
+        RunTimeLimits ofFile = limits(key + "=" + value);
+
+        assertThat(set(ALL, key, value, OnExcess.REFUSE)).isEqualTo(MetadataCommandReply.OK);
+
+        assertThat(limits()).isEqualTo(ofFile).isNotEqualTo(usual);
+    }
+
+    @Test
+    void aBrokersOwnValueWinsOverTheClustersAndThatOverItsFile() throws ConfigException {
+        String key = "max.connections";
+        set(SettingsOwner.broker(new BrokerId(2)), key, "40", OnExcess.REFUSE);
+        assertThat(limits(key + "=10").connections().clientsMax()).isEqualTo(10);
+        set(ALL, key, "20", OnExcess.REFUSE);
+        assertThat(limits(key + "=10").connections().clientsMax()).isEqualTo(20);
+        set(SELF, key, "30", OnExcess.REFUSE);
+        assertThat(limits(key + "=10").connections().clientsMax()).isEqualTo(30);
+
+        set(SELF, key, "", OnExcess.REFUSE);
+        set(ALL, key, "", OnExcess.REFUSE);
+        assertThat(limits(key + "=10").connections().clientsMax()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+                    message.max.bytes | 99999999 | REFUSE | message.max.bytes.excess=lower take that instead
+                    log.cleaner.io.max.bytes.per.second | 5 | REFUSE | the limit is 1024
+                    log.cleaner.io.max.bytes.per.second | 5 | LOWER | the limit is 1024
+                    log.cleaner.backoff.ms | 1 | REFUSE | set it in each broker's file
+                    log.retention.hours | 1 | REFUSE | change log.retention.ms instead
+                    retention.ms | 1 | REFUSE | change log.retention.ms instead
+                    num.io.threads | 9 | REFUSE | lograft broker config lists their settings
+                    max.connections | 0 | REFUSE | you could not change it back
+                    max.connections.per.ip | 0 | REFUSE | admit your own address with max.connections.per.ip.overrides
+                    max.connections.per.ip.overrides | localhost:5 | REFUSE | not 'localhost'
+                    max.connections.per.ip.overrides | 127.0.0.1 | REFUSE | is not HOST:COUNT
+                    """)
+    void aRefusalNamesTheCureThatFits(String key, String value, OnExcess onExcess, String ending) {
+        assertThat(set(ALL, key, value, onExcess).message()).endsWith(ending);
+    }
+
+    @Test
+    void theLastAddressThatMayConnectKeepsItsOverride() {
+        String overrides = "max.connections.per.ip.overrides";
+        set(ALL, overrides, "127.0.0.1:5", OnExcess.REFUSE);
+        assertThat(set(ALL, "max.connections.per.ip", "0", OnExcess.REFUSE).isOk())
+                .isTrue();
+        assertThat(set(ALL, overrides, "", OnExcess.REFUSE).message()).contains("would lock out every client");
+    }
+
+    private MetadataCommandReply set(SettingsOwner owner, String key, String value, OnExcess onExcess) {
+        return new DynamicConfigService(command -> CompletableFuture.completedFuture(submit(command)), onExcess)
+                .alter(owner, Map.of(key, value), List.of(), false)
+                .join();
+    }
+
+    private RunTimeLimits limits(String... file) throws ConfigException {
+        return RunTimeLimits.of(ConfigLoader.load(Optional.empty(), Map.of(), List.of(file)), image);
+    }
+
+    private MetadataCommandReply submit(MetadataCommand command) {
+        MetadataCommandResult result = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
+        image = image.apply(image.index() + 1, result.records());
+        return result.reply();
+    }
+}
