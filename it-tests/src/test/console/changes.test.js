@@ -48,6 +48,17 @@ test("a topic is created", async () => {
   await row(/^1 ok/);
 });
 
+test("a broker's limit is changed and unset", async () => {
+  const setting = "log.scrub.bytes.per.second";
+  await begin("broker?id=1", `Change ${setting}`, "configure-broker", { setting, to: "1" });
+  await refused({ to: MARKUP }, "INVALID_CONFIG");
+  await submit({ to: "2MB" });
+  await row(`${setting} 2 MiB/s all brokers`);
+  await press(`Unset ${setting}`);
+  await submit();
+  await row(`${setting} 4 MiB/s default`);
+});
+
 test("a topic is configured and grown", async () => {
   const topic = { topic: "made" };
   await begin("topic-settings?topic=made", "Change retention.ms", "configure-topic", {

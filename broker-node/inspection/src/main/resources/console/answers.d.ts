@@ -15,6 +15,7 @@ interface Answers {
   "check-storage": CheckedStores;
   "clients": ClientList;
   "cluster": ClusterPage;
+  "configure-broker": Done;
   "configure-queue": Done;
   "configure-topic": Done;
   "consumers": ReaderList;
@@ -380,6 +381,7 @@ type Load = {
 type LocalView = {
   directories: Directory[];
   settings: Setting[];
+  choices: SettingChoices;
   process: BrokerProcess | null;
 };
 type MirrorCopy = TopicPartition & {
@@ -629,6 +631,11 @@ type Setting = {
   name: string;
   value: string;
   source: string;
+};
+type SettingChoices = {
+  forAll: string[];
+  forOne: string[];
+  denial: string | null;
 };
 type Shown = {
   text: string;

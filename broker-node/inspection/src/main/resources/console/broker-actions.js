@@ -1,5 +1,5 @@
-// The dialogs that take a broker out of service, change its part in the metadata quorum, and cancel a move.
-import { el, field } from "./elements.js";
+// The dialogs that configure a broker, take it out of service, change its part in the quorum, and cancel a move.
+import { choice, el, field } from "./elements.js";
 import { amount } from "./format.js";
 import { ask } from "./requests.js";
 
@@ -129,6 +129,46 @@ export function brokerActions({ brokerId, state, voter, controller, fate, denial
     ],
   ];
   return all.filter(([fits]) => fits).map(([, what]) => ({ ...what, denial }));
+}
+
+/** @param {number} brokerId @param {Setting} setting @param {SettingChoices} choices @returns {Action[]} */
+export function brokerSettingActions(brokerId, { name, value, source }, { forAll, forOne, denial }) {
+  if (!forAll.includes(name)) return [];
+  const scopes = { all: "All brokers", ...(forOne.includes(name) ? { one: `Broker ${brokerId}` } : {}) };
+  const present = source === "this broker" ? "one" : "all";
+  /** @param {string | undefined} scope @param {Record<string, string>} change */
+  const send = (scope, change) =>
+    ask("configure-broker", { ...(scope === "one" ? { id: String(brokerId) } : {}), setting: name, ...change }, "POST");
+  const loss = "Records that the new value does not keep are deleted. This cannot be undone.";
+  const warning = () =>
+    /retention|cleanup\.policy|deletions/.test(name) ? el("p", { class: "banner warn" }, loss) : "";
+  /** @type {Action} */
+  const edit = {
+    label: "Change",
+    title: `Change ${name}`,
+    denial,
+    fields: () => [
+      warning(),
+      field("Value", "to", { to: value }, "text"),
+      choice("For", "scope", { scope: present }, scopes),
+    ],
+    run: async ({ to = "", scope }) => {
+      await send(scope, { to });
+      return `${name} is changed.`;
+    },
+  };
+  /** @type {Action} */
+  const unset = {
+    label: "Unset",
+    title: `Unset ${name}`,
+    denial,
+    fields: () => [el("p", {}, `This removes the value that was set for ${source}.`), warning()],
+    run: async () => {
+      await send(present, {});
+      return `${name} is unset.`;
+    },
+  };
+  return source === "this broker" || source === "all brokers" ? [unset, edit] : [edit];
 }
 
 /** @param {MoveState} move @param {string | null} denial @returns {Action} */

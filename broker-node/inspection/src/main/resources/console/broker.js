@@ -1,6 +1,6 @@
 // The page about one broker, also while it is down.
 import { actions } from "./actions.js";
-import { brokerActions } from "./broker-actions.js";
+import { brokerActions, brokerSettingActions } from "./broker-actions.js";
 import { el, figures, heading, state, table, trouble } from "./elements.js";
 import { bytes, count, duration, time } from "./format.js";
 import { LATENCY, lastHour, OF_PROCESS, RECORDS, THROUGHPUT } from "./history.js";
@@ -42,8 +42,15 @@ export const broker = (params, left) => {
       summary(answer),
     ]),
     lastHour({ broker: params.id }, left, THROUGHPUT, RECORDS, { ...LATENCY, title: "Commit latency" }, ...OF_PROCESS),
-    part(({ own }) =>
-      own ? [el("h2", {}, "Disks"), disks(own.directories), el("h2", {}, "Settings"), settings(own.settings)] : [],
+    part(({ brokerId, own }) =>
+      own
+        ? [
+            el("h2", {}, "Disks"),
+            disks(own.directories),
+            el("h2", {}, "Settings"),
+            settings(own.settings, (one) => actions(...brokerSettingActions(brokerId, one, own.choices))),
+          ]
+        : [],
     ),
   ];
 };

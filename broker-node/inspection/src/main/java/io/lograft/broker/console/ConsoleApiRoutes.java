@@ -35,6 +35,7 @@ final class ConsoleApiRoutes {
                 "drain-broker",
                 ConsoleClusterActions.Drained.class,
                 request -> new ConsoleClusterActions(request).drain());
+        change("configure-broker", request -> new ConsoleClusterActions(request).configure());
         change("undrain-broker", request -> new ConsoleClusterActions(request).undrain());
         change("forget-broker", request -> new ConsoleClusterActions(request).forget());
         change("begin-maintenance", request -> new ConsoleClusterActions(request).beginMaintenance());

@@ -13,6 +13,10 @@ import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
+import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingSection;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +40,14 @@ record ConsoleBrokerPages(ConsoleRequest visit) {
     record Absence(String reason, Optional<Instant> sinceMs, Optional<Long> ageMs) {}
 
     /** The details that only the broker itself can report. */
-    record LocalView(List<Directory> directories, List<Operations.Setting> settings, Optional<BrokerProcess> process) {}
+    record LocalView(
+            List<Directory> directories,
+            List<Operations.Setting> settings,
+            SettingChoices choices,
+            Optional<BrokerProcess> process) {}
+
+    /** The keys that can be changed at run time for all brokers and for one, and why this user may not change them. */
+    record SettingChoices(List<String> forAll, List<String> forOne, Optional<String> denial) {}
 
     record Directory(String path, String state, int replicaCount, long sizeBytes, long usableBytes, long totalBytes) {}
 
@@ -108,10 +119,25 @@ record ConsoleBrokerPages(ConsoleRequest visit) {
         return new LocalView(
                 directories,
                 maySeeSettings ? operations.brokerSettings(id) : List.of(),
+                settingChoices(),
                 operations.runningBrokers().stream()
                         .filter(one -> one.brokerId() == id)
                         .findFirst()
                         .map(ConsoleBrokerPages::json));
+    }
+
+    private SettingChoices settingChoices() {
+        List<Setting<?>> changeable = SettingTable.ofBrokers().values().stream()
+                .filter(Setting::changesAtRunTime)
+                .toList();
+        return new SettingChoices(
+                changeable.stream().map(Setting::key).toList(),
+                changeable.stream()
+                        .filter(setting -> !DynamicSettings.isOnlyForAllBrokers(setting))
+                        .filter(setting -> setting.section() != SettingSection.POLICIES)
+                        .map(Setting::key)
+                        .toList(),
+                visit.denial(Operation.ALTER_CONFIGS, Resource.CLUSTER));
     }
 
     private static BrokerProcess json(Operations.RunningBroker process) {

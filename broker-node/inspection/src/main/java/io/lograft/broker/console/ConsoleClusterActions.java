@@ -7,9 +7,10 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Handles the web console's requests that drain, replace or remove brokers, change voters, and cancel reassignments.
+ * Handles the web console's requests that configure, drain, replace or remove brokers, change voters, and cancel reassignments.
  */
 record ConsoleClusterActions(Admin admin, ConsoleQueryParameters query) {
     /** Limits the wait, during which a request holds one of the console's few slots. */
@@ -24,6 +25,19 @@ record ConsoleClusterActions(Admin admin, ConsoleQueryParameters query) {
     Drained drain() {
         BrokerDrain drain = admin.drainBroker(query.id("id"));
         return new Drained(drain.leadershipsLeft(), drain.isComplete());
+    }
+
+    /** Without the parameter "id", the change is for all brokers. Without "to", it removes the setting. */
+    void configure() {
+        String name = query.required("setting");
+        boolean isSet = query.values().containsKey("to");
+        Map<String, String> set = isSet ? Map.of(name, query.text("to").strip()) : Map.of();
+        List<String> removed = isSet ? List.of() : List.of(name);
+        if (query.values().containsKey("id")) {
+            admin.operations().alterBroker(query.id("id"), set, removed);
+        } else {
+            admin.operations().alterBrokers(set, removed);
+        }
     }
 
     void undrain() {
