@@ -88,6 +88,9 @@ public enum Feature {
     PROBE_TOPICS(8, "`cluster health --probe`"),
     /** Includes the commit mode of partitions, which {@code flush.mode=os} uses too. */
     QUORUM_FLUSH(8, "`flush.mode=quorum`, electing the longest log with `flush.mode=os` in any order of return"),
+    /** Includes the brokers' announced defaults, and {@code flush.mode} among a topic's own settings. */
+    SETTING_LAYERS(
+            8, "topics that follow the cluster's `min.insync.replicas` and `flush.mode`, limits changed at run time"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

@@ -4,6 +4,7 @@ import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
+import static io.lograft.metadata.setting.Setting.Change.FOR_ALL_BROKERS;
 
 /** The settings that govern how topics are created, written to and deleted. */
 public final class TopicSettingTable {
@@ -39,16 +40,18 @@ public final class TopicSettingTable {
                     "min.insync.replicas", ints(1, Short.MAX_VALUE))
             .sameTopicKey()
             .byDefault(2)
+            .changes(FOR_ALL_BROKERS)
             .described(
                     "A write with acks=all succeeds only while this many replicas are in sync, or all replicas if the"
-                            + " topic has fewer. A topic gets the broker's value when it is created.");
+                            + " topic has fewer.");
 
     public static final Setting<String> FLUSH_MODE = ROWS.broker("flush.mode", oneOf("commit", "quorum", "os"))
             .sameTopicKey()
             .byDefault("commit")
-            .described("With commit, an acknowledged record is on the disk of every in-sync replica. With quorum, one of three or more replicas"
-                    + " may have it only in its page cache, so that no write waits for the slowest disk. With os, all"
-                    + " of them may. A topic gets the broker's value when it is created.");
+            .changes(FOR_ALL_BROKERS)
+            .described("With commit, an acknowledged record is on the disk of every in-sync replica. With quorum, one"
+                    + " of three or more replicas may have it only in its page cache, so that no write waits for the"
+                    + " slowest disk. With os, all of them may.");
 
     private TopicSettingTable() {}
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.BrokerImage;
@@ -45,7 +46,7 @@ final class ProbeTopicPlanner {
                 Map.of(RetentionSettingTable.CLEANUP_POLICY.topicKey(), RetentionSettingTable.DELETE);
         return new MetadataCommand.PlaceTopic(
                 new MetadataCommand.CreateTopic(
-                        id, ProbeTopicNames.of(holder, id), 0, 0, new TreeMap<>(settings), defaults, 0, true, false),
+                        id, ProbeTopicNames.of(holder, id), 0, 0, new TreeMap<>(settings), DurabilityDefaults.over(defaults, image), 0, true, false),
                 replicas);
     }
 

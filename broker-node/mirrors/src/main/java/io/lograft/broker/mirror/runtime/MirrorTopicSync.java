@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorTopicPlan;
@@ -180,7 +181,7 @@ final class MirrorTopicSync {
                             partitionCount(name),
                             0,
                             values,
-                            context.settings().topics(),
+                            DurabilityDefaults.over(context.settings().topics(), context.image()),
                             context.random().getAsLong(),
                             false,
                             false))));
