@@ -21,6 +21,9 @@ final class LeaderProduceHandler {
     private final LeadershipTransferTrigger transferTrigger;
     private final FollowerTracker followers;
     private final PendingProduceRequests pending;
+    /** Requests with acks=1 that wait until their records can be read. None fails for lack of the commit. */
+    private final PendingProduceRequests unreadable;
+
     private final int leaderEpoch;
 
     private PartitionLeaderAndIsr configuration;
@@ -39,6 +42,7 @@ final class LeaderProduceHandler {
         this.transferTrigger = transferTrigger;
         this.followers = followers;
         this.pending = new PendingProduceRequests(settings.pendingRequestsMax());
+        this.unreadable = new PendingProduceRequests(settings.pendingRequestsMax());
         this.configuration = followers.configuration();
         this.leaderEpoch = configuration.leaderEpoch();
     }
@@ -46,6 +50,9 @@ final class LeaderProduceHandler {
     /** Takes a newer configuration of the same leader epoch. */
     void configure(PartitionLeaderAndIsr newer, List<ReplicaEffect> effects) {
         configuration = newer;
+        if (!commitsAlone()) {
+            acknowledgeUnreadable(effects);
+        }
         if (newer.isrSize() < newer.minimum()) {
             pending.drain(request -> refuse(
                     request.requestId,
@@ -58,6 +65,7 @@ final class LeaderProduceHandler {
     /** Fails the waiting requests with {@code OUTCOME_UNKNOWN} and the next leader's id, when the leadership ends. */
     void depose(PartitionLeaderAndIsr newest, List<ReplicaEffect> effects) {
         configuration = newest;
+        acknowledgeUnreadable(effects);
         pending.drain(request -> refuse(
                 request.requestId,
                 ErrorCode.OUTCOME_UNKNOWN,
@@ -130,6 +138,10 @@ final class LeaderProduceHandler {
                 return;
             }
         }
+        if (unreadable.isFull()) {
+            // Before the append, because its failure drops the effects that follow it.
+            acknowledgeUnreadable(effects);
+        }
         long baseOffset = log.logEndOffset();
         long nextOffset = baseOffset + header.lastOffsetDelta() + 1;
         for (FollowerProgress follower : followers.all()) {
@@ -142,16 +154,34 @@ final class LeaderProduceHandler {
         effects.add(new ReplicaEffect.Append(event.requestId(), baseOffset, leaderEpoch));
         if (event.acks() == RequiredAcks.ALL) {
             pending.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
+        } else if (event.acks() == RequiredAcks.LEADER && commitsAlone()) {
+            unreadable.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
         } else {
             // The batch is in the log by the time this effect runs, although the log does not show it yet.
             acknowledge(event.requestId(), baseOffset, 1, 0, false, effects);
         }
     }
 
+    /**
+     * Returns true if a commit needs only this leader's fsync. Kafka's producers can then read a record as soon as it is
+     * acknowledged, even with acks=1, and applications rely on that.
+     */
+    private boolean commitsAlone() {
+        return configuration.isrSize() == 1 && configuration.minimum() <= 1;
+    }
+
+    /** Ends the wait of all requests with acks=1, so that no later acknowledgement overtakes theirs. */
+    private void acknowledgeUnreadable(List<ReplicaEffect> effects) {
+        unreadable.drain(request -> acknowledge(request.requestId, request.baseOffset, 1, 0, false, effects));
+    }
+
     /** Completes a duplicate batch, which waits for the commit like the original (R7, P2). */
     private void completeDuplicate(
             ReplicaEvent.Produced event, SequenceCheckResult.Duplicate duplicate, List<ReplicaEffect> effects) {
         long nextOffset = duplicate.lastOffset() + 1;
+        if (event.acks() != RequiredAcks.ALL) {
+            acknowledgeUnreadable(effects);
+        }
         if (event.acks() != RequiredAcks.ALL || nextOffset <= highWatermark.offset()) {
             acknowledge(
                     event.requestId(),
@@ -181,21 +211,16 @@ final class LeaderProduceHandler {
             transferTrigger.diskFull();
         }
         pending.removeIfLast(appendingRequestId);
+        unreadable.removeIfLast(appendingRequestId);
         refuse(appendingRequestId, event.code(), event.message(), effects);
     }
 
     /** Acknowledges the requests below the high watermark, and refuses those whose time is over. */
     void completeDue(long nowMs, List<ReplicaEffect> effects) {
-        if (!pending.isEmpty()) {
-            pending.committed(
-                    highWatermark.offset(),
-                    request -> acknowledge(
-                            request.requestId,
-                            request.baseOffset,
-                            followers.holding(request.nextOffset),
-                            followers.flushed(request.nextOffset),
-                            request.duplicate,
-                            effects));
+        acknowledgeCommitted(unreadable, effects);
+        acknowledgeCommitted(pending, effects);
+        if (nowMs >= unreadable.earliestDeadlineMs()) {
+            unreadable.expire(nowMs, request -> acknowledge(request.requestId, request.baseOffset, 1, 0, false, effects));
         }
         if (nowMs >= pending.earliestDeadlineMs()) {
             pending.expire(
@@ -208,8 +233,22 @@ final class LeaderProduceHandler {
         }
     }
 
+    private void acknowledgeCommitted(PendingProduceRequests requests, List<ReplicaEffect> effects) {
+        if (!requests.isEmpty()) {
+            requests.committed(
+                    highWatermark.offset(),
+                    request -> acknowledge(
+                            request.requestId,
+                            request.baseOffset,
+                            followers.holding(request.nextOffset),
+                            followers.flushed(request.nextOffset),
+                            request.duplicate,
+                            effects));
+        }
+    }
+
     long earliestDeadlineMs() {
-        return pending.earliestDeadlineMs();
+        return Math.min(pending.earliestDeadlineMs(), unreadable.earliestDeadlineMs());
     }
 
     private String smallIsr() {

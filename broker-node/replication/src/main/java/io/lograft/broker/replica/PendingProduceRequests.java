@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The acks=all produce requests that wait for a partition's high watermark, like Kafka's produce purgatory. They are
+ * Produce requests that wait for a partition's high watermark, like Kafka's produce purgatory. They are
  * queued in offset order. Retries of batches that are already in the log wait for older offsets, so they are kept
  * separately. Owned by: partition loop.
  */

@@ -4,8 +4,8 @@ package io.lograft.broker.replica;
 public enum RequiredAcks {
     /** Once it is committed. */
     ALL,
-    /** Once it is in the leader's log. */
+    /** Once it is in the leader's log. A leader that commits alone first waits for that commit, while it can. */
     LEADER,
-    /** Like {@link #LEADER} in the core, but the shell responds only if the batch is refused. */
+    /** Once it is in the leader's log, but the shell responds only if the batch is refused. */
     NONE
 }

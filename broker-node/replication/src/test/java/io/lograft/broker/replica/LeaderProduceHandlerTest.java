@@ -1,0 +1,89 @@
+package io.lograft.broker.replica;
+
+import io.lograft.model.ErrorCode;
+import java.util.stream.Stream;
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** When a write with acks=1 is answered. */
+final class LeaderProduceHandlerTest {
+    private final ReplicaFixture f = new ReplicaFixture();
+
+    @Test
+    void aLeaderThatCommitsAloneAnswersOnceTheRecordCanBeRead() {
+        leadAlone(1);
+        long request = f.produce(2, RequiredAcks.LEADER);
+        assertThat(isAnswered(request)).isFalse();
+
+        f.flush();
+
+        assertThat(f.outcome(request)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+        assertThat(f.replica.highWatermark()).isEqualTo(2);
+    }
+
+    @Test
+    void noAnswerWaitsForOtherReplicas() {
+        f.leading();
+        assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER))).isTrue();
+
+        f.metadata(f.configuration(1, 1, 2, 1));
+        assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER))).isTrue();
+    }
+
+    @Test
+    void aWaitThatEndsWithoutTheCommitIsNoFailure() {
+        leadAlone(1);
+        long timedOut = f.produce(1, RequiredAcks.LEADER);
+        f.nowMs += 30_000;
+        f.turn(ReplicaEvent.Tick.INSTANCE);
+        assertThat(isAnswered(timedOut)).isTrue();
+        long belowMinimum = f.produce(1, RequiredAcks.LEADER);
+        f.metadata(f.configuration(1, 1, 2, 1));
+        leadAlone(3);
+        long deposed = f.produce(1, RequiredAcks.LEADER);
+        f.metadata(f.configuration(2, 2, 4, 2));
+
+        for (long request : new long[] {timedOut, belowMinimum, deposed}) {
+            assertThat(f.outcome(request)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+        }
+    }
+
+    /** A refusal would let the retry of a producer without idempotence fall behind its later batches. */
+    @Test
+    void atTheLimitOfWaitingRequestsTheEarlierOnesAreAcknowledged() {
+        leadAlone(1);
+        List<Long> earlier = Stream.generate(() -> f.produce(1, RequiredAcks.LEADER))
+                .limit(ReplicaFixture.SETTINGS.pendingRequestsMax())
+                .toList();
+        assertThat(earlier).noneMatch(this::isAnswered);
+
+        long latest = f.produce(1, RequiredAcks.LEADER);
+
+        assertThat(earlier).map(f::outcome).allMatch(ProduceOutcome.Acknowledged.class::isInstance);
+        assertThat(isAnswered(latest)).isFalse();
+    }
+
+    @Test
+    void aFailedAppendIsAnsweredOnce() {
+        leadAlone(1);
+        f.nextAppendFailure = new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "no room");
+        long failed = f.produce(1, RequiredAcks.LEADER);
+        f.produce(1, RequiredAcks.LEADER);
+        f.flush();
+
+        assertThat(f.effects)
+                .filteredOn(effect -> effect instanceof ReplicaEffect.Complete done && done.requestId() == failed)
+                .hasSize(1);
+    }
+
+    private void leadAlone(int partitionEpoch) {
+        f.metadata(ReplicaFixture.away(2, f.configuration(1, 1, partitionEpoch, 1), 1));
+    }
+
+    private boolean isAnswered(long request) {
+        return f.effects.stream()
+                .anyMatch(effect -> effect instanceof ReplicaEffect.Complete done && done.requestId() == request);
+    }
+}
