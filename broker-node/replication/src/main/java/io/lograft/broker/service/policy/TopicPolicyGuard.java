@@ -1,5 +1,7 @@
 package io.lograft.broker.service.policy;
 
+import static io.lograft.metadata.setting.RetentionSettingTable.CLEANUP_POLICY;
+
 import io.lograft.broker.service.policy.TopicPolicy.Violation;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -10,6 +12,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
@@ -21,6 +24,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -35,6 +39,20 @@ import java.util.stream.Stream;
 public final class TopicPolicyGuard {
     /** The prefix of the settings whose value -2 stands for that of the setting without the prefix. */
     private static final String LOCAL = "local.";
+
+    /** The settings that have no effect on a topic that is only compacted. */
+    private static final Set<Setting<?>> RETENTION = Set.of(
+            RetentionSettingTable.RETENTION_MS,
+            RetentionSettingTable.RETENTION_BYTES,
+            RemoteStorageSettingTable.LOCAL_RETENTION_MS,
+            RemoteStorageSettingTable.LOCAL_RETENTION_BYTES);
+
+    /** The settings that have no effect on a topic that is not compacted. */
+    private static final Set<Setting<?>> COMPACTION = Set.of(
+            RetentionSettingTable.CLEANER_TOMBSTONES,
+            RetentionSettingTable.CLEANER_LAG_MIN,
+            RetentionSettingTable.CLEANER_LAG_MAX,
+            RetentionSettingTable.CLEANER_RATIO);
 
     private final BrokerId self;
     private final Function<Setting<?>, Optional<String>> configured;
@@ -249,11 +267,16 @@ public final class TopicPolicyGuard {
 
     /**
      * Returns a topic's effective settings, with {@code min.insync.replicas} capped at the replica count, as it is for
-     * writes.
+     * writes. It leaves out those that the topic's cleanup policy makes meaningless.
      */
     private Function<Setting<?>, Optional<String>> values(
             ClusterImage image, Map<String, String> own, int replicaCount) {
+        Set<String> cleanup =
+                CLEANUP_POLICY.read(effective(image, own, CLEANUP_POLICY).orElseThrow());
+        Set<Setting<?>> meaningless =
+                !cleanup.contains("compact") ? COMPACTION : cleanup.contains("delete") ? Set.of() : RETENTION;
         return setting -> effective(image, own, setting)
+                .filter(value -> !meaningless.contains(setting))
                 .map(value -> setting.topicKey().equals(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey())
                         ? Integer.toString(Math.min(TopicSettingTable.MIN_INSYNC_REPLICAS.read(value), replicaCount))
                         : value);

@@ -51,6 +51,10 @@ final class TopicPolicyGuardTest {
             settings;       retention.ms=..30d;            t;      1; 3; retention.ms=-1;                retention.ms=-1
             settings;       retention.ms=1h..;             t;      1; 3; retention.ms=-1;
             settings;       retention.bytes=..1GB;         t;      1; 3; ;                               retention.bytes=-1
+            settings;       retention.bytes=..1GB;         t;      1; 3; cleanup.policy=compact;
+            settings;       retention.bytes=..1GB;         t;      1; 3; cleanup.policy=compact,delete;  retention.bytes=-1
+            settings;       delete.retention.ms=..1h;      t;      1; 3; ;
+            settings;       delete.retention.ms=..1h;      t;      1; 3; cleanup.policy=compact;         delete.retention.ms=86400000
             settings;       local.retention.ms=..1d;       t;      1; 3; retention.ms=1h;
             settings;       local.retention.ms=..1d;       t;      1; 3; retention.ms=2d;                local.retention.ms=172800000
             settings;       min.insync.replicas=2..;       t;      1; 3; min.insync.replicas=1;          min.insync.replicas=1
@@ -75,6 +79,15 @@ final class TopicPolicyGuardTest {
                                 : "topic " + name + ": topic.policy." + key + "=" + value + " does not allow " + found);
         assertThat(reply.error()).isEqualTo(found == null ? ErrorCode.NONE : ErrorCode.POLICY_VIOLATION);
         assertThat(world.image().topic(name).isPresent()).isEqualTo(found == null);
+    }
+
+    @Test
+    void retentionIsJudgedOnceItBeginsToApply() {
+        set("topic.policy.settings", "retention.ms=1h..30d");
+        create("kept", 1, 3, Map.of("cleanup.policy", "compact", "retention.ms", "-1"));
+
+        assertThat(guard.violations(world.image())).isEmpty();
+        assertThat(alter("kept", Map.of("cleanup.policy", "delete")).message()).endsWith("retention.ms=-1");
     }
 
     @Test
