@@ -8,6 +8,12 @@
 :mod:`lograft.aio` has the same for asyncio.
 """
 
+import pkgutil
+
+# Code that protoc generates from Lograft's .proto files is in a package "lograft" too, which this one must not hide.
+# The package "v1" needs this path when it is first imported.
+__path__ = pkgutil.extend_path(__path__, __name__)
+
 from . import aio
 from ._admin import Admin
 from ._cluster import Cluster, connect
