@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public record MirrorClientConfigReader(Optional<String> directory) {
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,199}");
-    private static final Pattern RELATIVE_KEYTAB = Pattern.compile("(\\skeyTab\\s*=\\s*\")(?!/|file:|\\$\\{)");
+    private static final Pattern RELATIVE_KEYTAB = Pattern.compile("(\\skeyTab\\s*=\\s*\")(?i:FILE:)?+(?!/|\\$\\{)");
     private static final int BYTES_MAX = 1 << 20;
 
     /** Has no settings for an empty name. Throws {@link RequestFailedException}. */

@@ -55,6 +55,16 @@ class MirrorClientConfigReaderTest {
         assertThatThrownBy(() -> read("service.p12")).hasMessageContaining("is not text");
     }
 
+    @ParameterizedTest
+    @CsvSource({"a.keytab, DIR/a.keytab", "FILE:a.keytab, DIR/a.keytab", "/a.keytab, /a.keytab", "FILE:/a, FILE:/a"})
+    void onlyARelativeKeytabIsLookedForBesideTheFile(String written, String meant) throws IOException {
+        String entry = "com.sun.security.auth.module.Krb5LoginModule required keyTab=\"%s\";";
+        Files.writeString(root.resolve("old"), "sasl.jaas.config=" + entry.formatted(written));
+
+        assertThat(read("old"))
+                .containsEntry("sasl.jaas.config", entry.formatted(meant.replace("DIR", root.toString())));
+    }
+
     private Map<String, String> read(String name) {
         return new MirrorClientConfigReader(Optional.of(root.toString())).read(source(name));
     }

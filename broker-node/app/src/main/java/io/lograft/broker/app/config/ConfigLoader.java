@@ -311,7 +311,11 @@ public final class ConfigLoader {
         String meant;
         try {
             meant = isPath
-                    ? new LenientPropertyValueParser(environment, path -> Files.exists(Path.of(path))).paths(written)
+                    ? new LenientPropertyValueParser(environment, path -> Files.exists(Path.of(path)))
+                            .paths(
+                                    key.equals(SaslConfigParser.KEYTAB)
+                                            ? SaslConfigParser.withoutKeytabType(written)
+                                            : written)
                     : LenientPropertyValueParser.plain(written);
         } catch (IllegalArgumentException e) {
             throw BrokerConfigValues.refusal(

@@ -52,6 +52,11 @@ final class SaslConfigParser {
                 settings.value(RULES));
     }
 
+    /** Removes the {@code FILE:} that Kerberos tools such as klist put before the path of a keytab. */
+    static String withoutKeytabType(String name) {
+        return name.replaceFirst("(?i)^([\"']?)FILE:", "$1");
+    }
+
     private static List<String> namesOf(KafkaListenerConfig kafka, int number) {
         String port = Integer.toString(kafka.listeners().get(number).address().port());
         return kafka.names().isEmpty() ? List.of(port) : List.of(kafka.names().get(number), port);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** SASL without TLS and Kerberos, from Lograft's own settings and from the file of a Kafka broker. */
 final class SaslSettingsTest {
@@ -136,15 +137,17 @@ final class SaslSettingsTest {
                 .hasMessageNotContaining("s3cret");
     }
 
-    @Test
-    void theKeytabAndTheServiceComeFromTheJaasEntry() throws Exception {
-        SaslConfig sasl = file("""
+    @ParameterizedTest
+    @ValueSource(strings = {"/no/kafka.keytab", "FILE:/no/kafka.keytab", "file:///no/kafka.keytab"})
+    void theKeytabAndTheServiceComeFromTheJaasEntry(String keytab) throws Exception {
+        SaslConfig sasl =
+                file("""
                         listener.name.sasl_plaintext.sasl.enabled.mechanisms=GSSAPI
                         listener.name.sasl_plaintext.sasl.kerberos.principal.to.local.rules=RULE:[1:$1]s/^/team-/
                         sasl.kerberos.principal.to.local.rules=DEFAULT
                         listener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule \\
-                            required useKeyTab=true keyTab="/no/kafka.keytab" principal="log/host1@SHOP";
-                        """, SECURE).config().security().sasl();
+                            required useKeyTab=true keyTab="%s" principal="log/host1@SHOP";
+                        """.formatted(keytab), SECURE).config().security().sasl();
         assertThat(sasl.keytab()).contains(Path.of("/no/kafka.keytab"));
         assertThat(sasl.service()).isEqualTo("log");
         assertThat(sasl.names().userOf("alice@SHOP", "SHOP")).isEqualTo("team-alice");
