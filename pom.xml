@@ -88,9 +88,9 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- Coverage-guided fuzzing; in the profile "fuzz" of the broker only. -->
     <jazzer.version>0.30.0</jazzer.version>
-    <kafka.version>4.3.1</kafka.version>
-    <!-- The first version in which Kafka's TransactionsTest can run against another cluster than its own. -->
-    <kafka.transaction.tests.version>4.4.0</kafka.transaction.tests.version>
+    <kafka.version>4.4.0</kafka.version>
+    <!-- The integration tests of Kafka's clients are not published for 4.4. -->
+    <kafka.client.tests.version>4.3.1</kafka.client.tests.version>
     <!-- Kafka's own tests use these two, ours do not. -->
     <mockito.version>5.20.0</mockito.version>
     <log4j.version>2.25.4</log4j.version>
@@ -208,11 +208,13 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.client.tests.version}</version><classifier>test</classifier></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients-integration-tests</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version><classifier>test-fixtures</classifier></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients-integration-tests</artifactId><version>${kafka.client.tests.version}</version><classifier>test</classifier></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.transaction.tests.version}</version><classifier>test</classifier></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version><classifier>test-fixtures</classifier></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-runtime</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.mockito</groupId><artifactId>mockito-core</artifactId><version>${mockito.version}</version></dependency>

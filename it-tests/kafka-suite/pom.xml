@@ -24,17 +24,23 @@
       <groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><type>test-jar</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients-integration-tests</artifactId><classifier>test</classifier><scope>test</scope></dependency>
+    <!-- The tests of the clients and their Scala helpers are older than the other jars, so they come alone. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-clients-integration-tests</artifactId><classifier>test</classifier><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><classifier>test</classifier><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><classifier>test</classifier><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><classifier>test</classifier><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><classifier>test</classifier><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><classifier>test-fixtures</classifier><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><classifier>test</classifier><scope>test</scope></dependency>
-    <!-- For TransactionsTest. It is newer than the other jars, but calls nothing that they lack, so it comes alone. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><classifier>test</classifier><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><classifier>test-fixtures</classifier><scope>test</scope></dependency>
+    <!-- For TransactionsTest. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><classifier>test</classifier><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-runtime</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mockito</groupId><artifactId>mockito-core</artifactId><scope>test</scope></dependency>

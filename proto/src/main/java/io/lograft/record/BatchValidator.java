@@ -31,10 +31,16 @@ public final class BatchValidator {
 
     private final Origin origin;
     private final int sizeBytesMax;
+    private final int decompressedRecordBytesMax;
 
     private BatchValidator(Origin origin, int sizeBytesMax) {
+        this(origin, sizeBytesMax, Integer.MAX_VALUE);
+    }
+
+    private BatchValidator(Origin origin, int sizeBytesMax, int decompressedRecordBytesMax) {
         this.origin = origin;
         this.sizeBytesMax = sizeBytesMax;
+        this.decompressedRecordBytesMax = decompressedRecordBytesMax;
     }
 
     /**
@@ -64,6 +70,11 @@ public final class BatchValidator {
      */
     public static BatchValidator forOtherLogs(int sizeBytesMax) {
         return new BatchValidator(Origin.OTHER_LOG, sizeBytesMax);
+    }
+
+    /** Returns a copy that refuses a compressed batch in which one record expands to more than this. */
+    public BatchValidator limitingDecompressedRecords(int recordBytesMax) {
+        return new BatchValidator(origin, sizeBytesMax, recordBytesMax);
     }
 
     /** Checks that the buffer has exactly one batch between position and limit, and that it is sound. */
@@ -146,6 +157,10 @@ public final class BatchValidator {
             // A client would send the same bytes again; a log's batch may be intact at another replica.
             boolean isRefusal = origin != Origin.LEADER && fault.code() == ErrorCode.CORRUPT_BATCH;
             return isRefusal ? refused(fault.message()) : Optional.of(fault);
+        }
+        if (walk.largestRecordBytes() > decompressedRecordBytesMax && header.codecBits() != Compression.NONE.bits()) {
+            return refused("a record has " + walk.largestRecordBytes() + " bytes after decompression, more than"
+                    + " max.decompressed.message.bytes=" + decompressedRecordBytesMax);
         }
         boolean hasStraySequence = header.producerId() == NO_PRODUCER && !isWithoutProducer(header);
         if (origin != Origin.LEADER && (isTimestampWrong || hasStraySequence)) {

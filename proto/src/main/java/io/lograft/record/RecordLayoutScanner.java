@@ -34,6 +34,7 @@ final class RecordLayoutScanner {
     private RecordOutlines outlines;
 
     private int lastDelta = -1;
+    private long largestRecordBytes;
     private long maxTimestampMs = Long.MIN_VALUE;
     private long minTimestampMs = Long.MAX_VALUE;
 
@@ -85,6 +86,11 @@ final class RecordLayoutScanner {
             return BatchFault.corrupt(
                     where() + "cannot be decompressed with " + codec.get().label() + ": " + e.getMessage());
         }
+    }
+
+    /** Returns the uncompressed size of the largest record, without the field that holds its length. */
+    long largestRecordBytes() {
+        return largestRecordBytes;
     }
 
     /** The greatest timestamp of the records; the least long where there are none. */
@@ -141,6 +147,7 @@ final class RecordLayoutScanner {
             throw new LayoutException("has size " + size + " for record " + index);
         }
         recordEnd = passedBytes + position + size;
+        largestRecordBytes = Math.max(largestRecordBytes, size);
         skip(1, index); // Attributes, all bits unused.
         long timestampDelta = varlong(index);
         int offsetDelta = varint(index);

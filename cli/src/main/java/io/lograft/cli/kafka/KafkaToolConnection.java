@@ -1,10 +1,12 @@
 package io.lograft.cli.kafka;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.DefaultHostResolver;
 import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.NetworkClient;
@@ -17,8 +19,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
  * A Kafka-protocol connection from a CLI tool to one broker, for raw ApiVersions and Metadata requests, which Kafka's
@@ -35,9 +37,13 @@ final class KafkaToolConnection implements AutoCloseable {
     /** Connects on first use. */
     KafkaToolConnection(String host, int port, Map<String, Object> settings) {
         node = new Node(-1, host, port);
-        AdminClientConfig config = new AdminClientConfig(settings);
+        // This client has its one node already, so it must not look for bootstrap servers.
+        Map<String, Object> own = new HashMap<>(settings);
+        own.remove(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG);
+        AdminClientConfig config = new AdminClientConfig(own);
         client = ClientUtils.createNetworkClient(
                 config,
+                List.of(),
                 config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
                 metrics,
                 "tool",

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestFactory;
  * Kafka's own integration tests: a few classes, all ({@code -Dkafka.suite=all}), or those classes and methods that are named there. A method
  * that the list of known failures does not name has to pass. One that it names is left out, as most of them fail
  * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail, unless it is listed as failing only sometimes.
+ * {@code -Dkafka.suite=known} runs only the known failures in that way.
  *
  * <p>These tests mostly wait. So each subclass runs those of one subject, in a process and on clusters of its own.
  */
@@ -35,6 +36,7 @@ abstract class KafkaSuite {
 
     private final KafkaTests tests = new KafkaTests();
     private final KnownFailures known = KnownFailures.read();
+    private final String asked = System.getProperty("kafka.suite", SAMPLE);
     private final KafkaTests.Subject subject;
 
     KafkaSuite(KafkaTests.Subject subject) {
@@ -48,10 +50,12 @@ abstract class KafkaSuite {
 
     @TestFactory
     Stream<DynamicTest> kafkaTests() throws Exception {
-        String asked = System.getProperty("kafka.suite", SAMPLE);
-        Stream<KafkaTests.Found> found = asked.equals("all")
-                ? tests.all().stream()
-                : Arrays.stream(asked.split(",")).flatMap(tests::named);
+        Stream<KafkaTests.Found> found = switch (asked) {
+            case "all" -> tests.all().stream();
+            case "known" ->
+                tests.all().stream().filter(test -> known.reason(test.name()).isPresent());
+            default -> Arrays.stream(asked.split(",")).flatMap(tests::named);
+        };
         // bin/test repeats only the methods that have failed, because all of them take long.
         String only = System.getProperty("kafka.only", ".*");
         return found.filter(test -> test.subject() == subject && test.name().matches(only))
@@ -61,7 +65,8 @@ abstract class KafkaSuite {
     private void check(KafkaTests.Found test) {
         Optional<String> reason = known.reason(test.name());
         Assumptions.assumeTrue(
-                reason.isEmpty() || Boolean.getBoolean("kafka.known"), () -> test.name() + ": " + reason.get());
+                reason.isEmpty() || asked.equals("known") || Boolean.getBoolean("kafka.known"),
+                () -> test.name() + ": " + reason.get());
         long startNs = System.nanoTime();
         Optional<Throwable> failure = tests.run(test, reason.isEmpty() ? TIMEOUT : TIMEOUT_WHERE_KNOWN_TO_FAIL);
         // Shows the progress of a long run, and whether a known failure still fails for the reason that is listed.

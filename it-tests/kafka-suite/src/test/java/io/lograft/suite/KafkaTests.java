@@ -16,7 +16,7 @@ import org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest;
 import org.apache.kafka.common.test.api.ClusterTemplate;
 import org.apache.kafka.common.test.api.ClusterTest;
 import org.apache.kafka.common.test.api.ClusterTests;
-import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.apache.kafka.tiered.storage.integration.TransactionsTest;
 import org.apache.kafka.tools.TopicCommandTest;
 import org.junit.platform.engine.DiscoverySelector;

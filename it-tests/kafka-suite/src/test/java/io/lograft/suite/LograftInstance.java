@@ -156,6 +156,22 @@ final class LograftInstance implements ClusterInstance {
     }
 
     @Override
+    public void restartBroker(int id, Map<String, Object> settings) {
+        throw new UnsupportedOperationException("the test restarts a broker with other settings of Kafka");
+    }
+
+    @Override
+    public void restartBrokersWithSwappedClientListenerPorts(int first, int second) {
+        throw new UnsupportedOperationException("the test exchanges the ports of two brokers");
+    }
+
+    @Override
+    public Map<String, Object> setClientSslConfig(Map<String, Object> settings) {
+        // A client of a cluster with certificates connects through a tunnel, which has the certificate.
+        return settings;
+    }
+
+    @Override
     public void waitForReadyBrokers() {
         cluster.brokers().awaitReady(cluster.brokers().ids());
     }

@@ -27,7 +27,7 @@ public final class ExampleClients {
     static List<ExampleClient> build() throws IOException, InterruptedException {
         List<ExampleClient> clients = new ArrayList<>();
         if (isBuilt("java")) {
-            for (String version : List.of("2.1.1", "3.9.2", "4.4.0")) {
+            for (String version : List.of("2.1.1", "3.9.2", "4.3.1")) {
                 clients.add(new ExampleClient("java-" + version, java(clientOf(version), "Example")));
             }
             clients.add(new ExampleClient(

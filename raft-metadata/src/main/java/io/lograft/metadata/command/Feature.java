@@ -86,6 +86,7 @@ public enum Feature {
     /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
     TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
     PROBE_TOPICS(8, "`cluster health --probe`"),
+    KAFKA_4_4_SETTINGS(8, "the settings that Kafka 4.3 and 4.4 added"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 

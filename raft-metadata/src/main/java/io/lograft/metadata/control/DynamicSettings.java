@@ -9,6 +9,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
+import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
@@ -174,6 +175,9 @@ public final class DynamicSettings {
         }
         if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
             return Optional.of(Feature.PAUSED_DELETIONS);
+        }
+        if (KafkaCompatibilitySettingTable.isOfKafka44(key)) {
+            return Optional.of(Feature.KAFKA_4_4_SETTINGS);
         }
         return BalanceSettingTable.has(key) ? Optional.of(Feature.HEALING) : Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
@@ -88,6 +89,10 @@ public final class TopicNameAndConfigValidator {
         if (setting.equals(RemoteStorageSettingTable.RESTORE_HOLD)
                 && !Feature.RESTORE_HOLDS.isSupportedAt(metadataVersion)) {
             return Optional.of(tooNew(name, Feature.RESTORE_HOLDS.version(), metadataVersion));
+        }
+        if (KafkaCompatibilitySettingTable.isOfKafka44(setting.key())
+                && !Feature.KAFKA_4_4_SETTINGS.isSupportedAt(metadataVersion)) {
+            return Optional.of(tooNew(name, Feature.KAFKA_4_4_SETTINGS.version(), metadataVersion));
         }
         return (setting.section() == SettingSection.SCHEMAS && !Feature.SCHEMAS.isSupportedAt(metadataVersion))
                 ? Optional.of(tooNew(name, Feature.SCHEMAS.version(), metadataVersion))

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Defines the Kafka topic settings that are accepted for compatibility, because applications and tools set them and
+ * Defines the Kafka topic and group settings that are accepted for compatibility, because applications and tools set them and
  * expect to read them back. Most have no effect.
  */
 public final class KafkaCompatibilitySettingTable {
@@ -79,7 +79,36 @@ public final class KafkaCompatibilitySettingTable {
                             "message.timestamp.before.max.ms and message.timestamp.after.max.ms replace it"))
             .described("It has no effect. Kafka 4 no longer has it.");
 
+    public static final Setting<Long> REMOTE_COPY_LAG_MS = ofKafkaTopics("remote.copy.lag.ms", longsFrom(-1))
+            .byDefault(0)
+            .described("It has no effect. Uploads are backups too, and wait at most remote.upload.interval.ms.");
+
+    public static final Setting<Long> REMOTE_COPY_LAG_BYTES = ofKafkaTopics("remote.copy.lag.bytes", longsFrom(-1))
+            .byDefault(-1)
+            .described("It has no effect. Records are uploaded as soon as they fill an object.");
+
+    public static final Setting<Integer> CONSUMER_ASSIGNMENT_INTERVAL = ROWS.withoutBrokerKey(intsFrom(0))
+            .groupKey("consumer.assignment.interval.ms")
+            .byDefault(0)
+            .described("It has no effect. A new assignment is computed without a delay.");
+
+    public static final Setting<Integer> SHARE_ASSIGNMENT_INTERVAL = ROWS.withoutBrokerKey(intsFrom(0))
+            .groupKey("share.assignment.interval.ms")
+            .byDefault(0)
+            .described("It has no effect. A new assignment is computed without a delay.");
+
     private KafkaCompatibilitySettingTable() {}
+
+    /** Returns true for the key of a setting that Kafka 4.3 or 4.4 added, which needs a later metadata version. */
+    public static boolean isOfKafka44(String key) {
+        return Stream.of(
+                        REMOTE_COPY_LAG_MS,
+                        REMOTE_COPY_LAG_BYTES,
+                        CONSUMER_ASSIGNMENT_INTERVAL,
+                        SHARE_ASSIGNMENT_INTERVAL,
+                        ProducedRecordSettingTable.DECOMPRESSED_RECORD_BYTES_MAX)
+                .anyMatch(setting -> setting.key().equals(key));
+    }
 
     private static <T> SettingBuilder<T> ofKafkaTopics(String key, AllowedSettingValues<T> values) {
         return ROWS.withoutBrokerKey(values).topicKey(key).newInMetadata();

@@ -23,6 +23,9 @@ public final class ProducedRecordSettingTable {
     /** No batch is larger: with its envelope it must fit a message of 16 MiB to every replica and reader. */
     public static final int BATCH_BYTES_LIMIT = RecordBatch.SIZE_BYTES_LIMIT;
 
+    /** Kafka's default of {@link #DECOMPRESSED_RECORD_BYTES_MAX}, which stands for no limit. */
+    public static final int DECOMPRESSED_RECORD_BYTES_LIMIT = Integer.MAX_VALUE - 8;
+
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.RECORDS);
 
     public static final Setting<Integer> MESSAGE_BYTES_MAX = ROWS.broker(
@@ -38,6 +41,14 @@ public final class ProducedRecordSettingTable {
                     "message.max.bytes.excess", oneOf("refuse", "lower"))
             .byDefault("refuse")
             .described("With lower, a request for a greater batch size than Lograft supports sets the greatest one.");
+
+    public static final Setting<Integer> DECOMPRESSED_RECORD_BYTES_MAX = ROWS.broker(
+                    "max.decompressed.message.bytes", ints(1, DECOMPRESSED_RECORD_BYTES_LIMIT))
+            .sameTopicKey()
+            .byDefault(DECOMPRESSED_RECORD_BYTES_LIMIT)
+            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .described("A producer's compressed batch is refused if one of its records is larger than this after"
+                    + " decompression. Stored records are not affected. No batch may expand to more than 64 MiB.");
 
     public static final Setting<String> TIMESTAMP_TYPE = ROWS.broker(
                     "message.timestamp.type", oneOf("CreateTime", LOG_APPEND_TIME))

@@ -20,7 +20,7 @@ public enum SettingSection {
     MIRRORS("Mirrors"),
     OPERATIONS("Operations"),
     SECURITY("Security"),
-    COMPATIBILITY("Topic settings for compatibility with Kafka");
+    COMPATIBILITY("Settings for compatibility with Kafka");
 
     private final String title;
 

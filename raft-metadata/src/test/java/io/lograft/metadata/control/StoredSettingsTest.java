@@ -61,6 +61,27 @@ final class StoredSettingsTest {
     }
 
     @Test
+    void theSettingsOfKafka44WaitForVersion8() {
+        for (String key : List.of("remote.copy.lag.ms", "remote.copy.lag.bytes", "max.decompressed.message.bytes")) {
+            assertThat(refusal(key, "1", 7)).contains(key, "needs metadata version 8");
+            assertThat(refusal(key, "1", 8)).isEmpty();
+        }
+        MetadataWorld world = MetadataWorld.withBrokers(1);
+        for (int version : List.of(7, 8)) {
+            world.submit(new MetadataCommand.RaiseMetadataVersion(version));
+            Map.of(
+                            "max.decompressed.message.bytes", SettingsOwner.ALL_BROKERS,
+                            "consumer.assignment.interval.ms", SettingsOwner.group("billing"),
+                            "share.assignment.interval.ms", SettingsOwner.group("billing"))
+                    .forEach((key, owner) -> assertThat(world.submit(new MetadataCommand.AlterSettings(
+                                            owner, new TreeMap<>(Map.of(key, "1")), new TreeSet<>(), true))
+                                    .isOk())
+                            .as(key)
+                            .isEqualTo(version == 8));
+        }
+    }
+
+    @Test
     void topicsKeepTheirKeys() {
         assertThat(SettingTable.ofTopics().keySet())
                 .filteredOn(key -> TopicNameAndConfigValidator.checkKeys(new TreeSet<>(List.of(key)), RELEASED)

@@ -75,7 +75,7 @@ public sealed interface MirrorTopicPlan {
         if (!offer.settings().refusal().isEmpty()) {
             return new Skip("its settings cannot be read: " + offer.settings().refusal());
         }
-        MirroredTopicConfig settings = MirroredTopicConfig.of(offer.settings());
+        MirroredTopicConfig settings = MirroredTopicConfig.of(offer.settings(), image.metadataVersion());
         if (own.isPresent()) {
             return view.replacement(mirror, own.get(), name)
                     .<MirrorTopicPlan>map(Skip::new)

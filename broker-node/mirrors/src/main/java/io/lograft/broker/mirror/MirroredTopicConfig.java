@@ -6,7 +6,6 @@ import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import io.lograft.metadata.setting.RetentionSettingTable;
-import io.lograft.metadata.setting.SettingTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -21,13 +20,13 @@ import java.util.function.Predicate;
  * The topic settings that a mirrored topic copies from its source topic, as selected by
  * {@link MirroredTopicSettingFilter}. Pure.
  *
- * @param refused the source's values that this cluster does not allow
+ * @param refused the source's values that this cluster does not allow, or not at its metadata version
  */
 public record MirroredTopicConfig(SortedMap<String, String> values, SortedMap<String, String> refused) {
     private static final Set<String> RETENTION =
             Set.of(RetentionSettingTable.RETENTION_MS.topicKey(), RetentionSettingTable.RETENTION_BYTES.topicKey());
 
-    static MirroredTopicConfig of(SourceClusterClient.Settings source) {
+    static MirroredTopicConfig of(SourceClusterClient.Settings source, int metadataVersion) {
         MirroredTopicConfig copied = new MirroredTopicConfig(new TreeMap<>(), new TreeMap<>());
         source.values().forEach((key, value) -> {
             // If the clusters' defaults differ, this one must not delete what the source keeps.
@@ -35,7 +34,10 @@ public record MirroredTopicConfig(SortedMap<String, String> values, SortedMap<St
                     RETENTION.contains(key) || key.equals(RetentionSettingTable.CLEANUP_POLICY.topicKey());
             if (MirroredTopicSettingFilter.isCopied(key)
                     && (decidesDeletion || !source.defaults().contains(key))) {
-                (SettingTable.ofTopics().get(key).allows(value) ? copied.values : copied.refused).put(key, value);
+                boolean isAllowed = TopicNameAndConfigValidator.checkConfigs(
+                                new TreeMap<>(Map.of(key, value)), metadataVersion)
+                        .isEmpty();
+                (isAllowed ? copied.values : copied.refused).put(key, value);
             }
         });
         return copied;

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -40,6 +45,28 @@ final class EveryVersionTest {
         }
         assertThat(wrong).isEmpty();
         assertThat(count).isGreaterThan(130);
+    }
+
+    /**
+     * Brokers announce the newest versions of Kafka's library, so a newer library announces fields that no handler
+     * reads. Serve them, or leave the request out on purpose, before you renew this file.
+     */
+    @Test
+    void eachRequestOfKafkaIsServedOrLeftOutOnPurpose() throws IOException {
+        List<String> requests = ApiKeys.brokerApis().stream()
+                .filter(ApiKeys::hasValidVersion)
+                .map(api -> api.name + " " + (broker.served().contains(api) ? api.latestVersion(false) : "not served"))
+                .toList();
+
+        assertThat(requests).isEqualTo(Files.readAllLines(Path.of("src/test/resources/golden/kafka-requests.txt")));
+    }
+
+    @Test
+    void aRefusedDeletionOfAGroupNamesItsCause() {
+        DeleteGroupsResponseData answer =
+                broker.exchange(broker.connect(), 3, new DeleteGroupsRequestData().setGroupsNames(List.of("none")));
+
+        assertThat(answer.results().find("none").errorMessage()).contains("none");
     }
 
     private Optional<String> ask(ApiKeys api, short version) {

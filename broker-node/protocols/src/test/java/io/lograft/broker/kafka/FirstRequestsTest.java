@@ -55,9 +55,10 @@ final class FirstRequestsTest {
     void aRequestForALeaderWaitsAndSoDoThoseBehindIt(ApiKeys api) {
         ApiMessage request = SampleRequests.of(api, api.latestVersion(false));
         if (request instanceof DescribeProducersRequestData producers) {
-            producers.setTopics(List.of(new DescribeProducersRequestData.TopicRequest()
-                    .setName(ServedBroker.TOPIC)
-                    .setPartitionIndexes(List.of(0))));
+            producers.setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                    List.of(new DescribeProducersRequestData.TopicRequest()
+                            .setName(ServedBroker.TOPIC)
+                            .setPartitionIndexes(List.of(0)))));
         }
         EmbeddedChannel client = broker.send(SampleRequests.frame(api, api.latestVersion(false), request));
         broker.send(client, SampleRequests.frame(ApiKeys.API_VERSIONS, (short) 3));

@@ -13,8 +13,10 @@ import java.util.Optional;
  *
  * @param type {@code compression.type}; empty for {@code producer}, which keeps each batch's codec
  * @param levels the level for each codec when the broker compresses, such as {@code compression.gzip.level}
+ * @param decompressedRecordBytesMax {@code max.decompressed.message.bytes}
  */
-public record CompressionRules(Optional<Compression> type, Map<Compression, Integer> levels) {
+public record CompressionRules(
+        Optional<Compression> type, Map<Compression, Integer> levels, int decompressedRecordBytesMax) {
     /** Value of {@code compression.type} that leaves batches as their producers made them. */
     public static final String PRODUCER = "producer";
 
@@ -30,7 +32,8 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
             ProducedRecordSettingTable.ZSTD_LEVEL);
 
     /** Batches keep the codecs of their producers. */
-    public static final CompressionRules DEFAULTS = new CompressionRules(Optional.empty(), Map.of());
+    public static final CompressionRules DEFAULTS = new CompressionRules(
+            Optional.empty(), Map.of(), ProducedRecordSettingTable.DECOMPRESSED_RECORD_BYTES_LIMIT);
 
     /** Throws IllegalArgumentException for a level that the codec does not have. */
     public CompressionRules {
@@ -57,7 +60,10 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
                         .ofTopic(topic)
                         .map(CompressionRules::typeOf)
                         .orElse(type),
-                merged);
+                merged,
+                ProducedRecordSettingTable.DECOMPRESSED_RECORD_BYTES_MAX
+                        .ofTopic(topic)
+                        .orElse(decompressedRecordBytesMax));
     }
 
     /** The recoder that gives batches the topic's codec; empty where they keep their own. */

@@ -38,7 +38,8 @@ public final class ProducedBatchValidator {
     /** Makes a check by these rules. */
     public ProducedBatchValidator(ProduceRules rules) {
         this.rules = rules;
-        this.validator = BatchValidator.forClients(rules.batchBytesMax());
+        this.validator = BatchValidator.forClients(rules.batchBytesMax())
+                .limitingDecompressedRecords(rules.compression().decompressedRecordBytesMax());
         this.recoder = rules.compression().recoder().orElse(null);
     }
 

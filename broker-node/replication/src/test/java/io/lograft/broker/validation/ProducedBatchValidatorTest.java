@@ -169,8 +169,8 @@ class ProducedBatchValidatorTest {
 
     @Test
     void theLevelIsTheTopicsOrTheBrokers() {
-        CompressionRules broker =
-                new CompressionRules(Optional.of(Compression.ZSTD), Map.of(Compression.ZSTD, 7, Compression.GZIP, 2));
+        CompressionRules broker = new CompressionRules(
+                Optional.of(Compression.ZSTD), Map.of(Compression.ZSTD, 7, Compression.GZIP, 2), 1);
         assertThat(broker.recoder().orElseThrow().level()).isEqualTo(7);
         assertThat(broker.with(Map.of("compression.zstd.level", "-3"))
                         .recoder()
@@ -189,7 +189,7 @@ class ProducedBatchValidatorTest {
                 .isEqualTo(9);
         assertThat(broker.with(Map.of("compression.type", "producer")).recoder())
                 .isEmpty();
-        assertThatThrownBy(() -> new CompressionRules(Optional.empty(), Map.of(Compression.LZ4, 0)))
+        assertThatThrownBy(() -> new CompressionRules(Optional.empty(), Map.of(Compression.LZ4, 0), 1))
                 .hasMessageContaining("compression.lz4.level=0: must be a whole number from 1 to 17");
     }
 
@@ -203,6 +203,18 @@ class ProducedBatchValidatorTest {
             assertThat(fault.code()).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
             assertThat(fault.message()).contains("the topic's codec none", "limit of 4000");
         });
+    }
+
+    /** The largest record has 453 bytes. As in Kafka, the limit does not apply to a batch without compression. */
+    @ParameterizedTest
+    @CsvSource({"ZSTD, 452, INVALID_REQUEST", "ZSTD, 453, NONE", "NONE, 452, NONE"})
+    void eachRecordOfACompressedBatchIsLimited(Compression codec, String limit, ErrorCode expected) {
+        Optional<ErrorCode> code = check("max.decompressed.message.bytes", limit)
+                .finish(RecordBatch.at(batch(codec, NOW), 0), NOW)
+                .fault()
+                .map(fault -> fault.code());
+
+        assertThat(code.orElse(ErrorCode.NONE)).isEqualTo(expected);
     }
 
     @Test

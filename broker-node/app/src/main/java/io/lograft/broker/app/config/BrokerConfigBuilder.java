@@ -317,7 +317,8 @@ final class BrokerConfigBuilder {
                         Map.of(
                                 Compression.GZIP, values.value(ProducedRecordSettingTable.GZIP_LEVEL),
                                 Compression.LZ4, values.value(ProducedRecordSettingTable.LZ4_LEVEL),
-                                Compression.ZSTD, values.value(ProducedRecordSettingTable.ZSTD_LEVEL))),
+                                Compression.ZSTD, values.value(ProducedRecordSettingTable.ZSTD_LEVEL)),
+                        values.value(ProducedRecordSettingTable.DECOMPRESSED_RECORD_BYTES_MAX)),
                 new TimestampRules(
                         values.value(ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX),
                         values.value(ProducedRecordSettingTable.TIMESTAMP_AFTER_MAX)));

@@ -128,6 +128,15 @@ final class KafkaSettingMappings {
                     "sasl.enabled.mechanisms",
                     "sasl.jaas.config",
                     "sasl.kerberos.*"),
+            missing(
+                    "the issuer and the audience of a token are always checked; set sasl.oauthbearer.expected.issuer and"
+                            + " sasl.oauthbearer.expected.audience",
+                    Set.of("false"),
+                    "sasl.oauthbearer.allow.unverified.*"),
+            missing(
+                    "a dead-letter topic may have any name, but must have errors.deadletterqueue.group.enable=true",
+                    Set.of(""),
+                    "errors.deadletterqueue.topic.name.prefix"),
             missing(NO_SECURITY, Set.of("plaintext"), "security.inter.broker.protocol"),
             missing(NO_SECURITY, Set.of("true"), "allow.everyone.if.no.acl.found"),
             missing(
@@ -174,6 +183,7 @@ final class KafkaSettingMappings {
                             "controller.*",
                             "delete.records.purgatory.purge.interval.requests",
                             "early.start.listeners",
+                            "errors.deadletterqueue.auto.create.topics.enable",
                             "fetch.*",
                             "follower.fetch.last.tiered.offset.enable",
                             "group.consumer.*",
@@ -196,6 +206,7 @@ final class KafkaSettingMappings {
                             "log.message.downconversion.enable",
                             "log.message.format.version",
                             "log.preallocate",
+                            "log.remote.copy.lag.*",
                             "log.roll.jitter.*",
                             "log.segment.delete.delay.ms",
                             "max.incremental.fetch.session.cache.slots",

@@ -1,6 +1,5 @@
 package io.lograft.broker.kafka.cluster;
 
-import io.lograft.broker.kafka.connection.ApiVersionsV5Request;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
@@ -54,8 +54,7 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
     @Override
     public void handle(KafkaRequestContext call) {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
-        if (call.request() instanceof ApiVersionsV5Request request
-                && request.isMisrouted(cluster.image().clusterId(), cluster.self())) {
+        if (call.isParsed() && isMisrouted(call.request())) {
             call.respond(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
             return;
         }
@@ -78,7 +77,6 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
                                     .setMinVersion(range.minVersion())
                                     .setMaxVersion(range.maxVersion())));
         }
-        response.apiKeys().find(ApiKeys.API_VERSIONS.id).setMaxVersion(ApiVersionsV5Request.VERSION);
         FEATURES.forEach((name, level) -> addFeature(response, name, level));
         if (isTransactional) {
             addFeature(response, "transaction.version", TRANSACTION_VERSION);
@@ -88,6 +86,18 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
             addFeature(response, "share.version", SHARE_VERSION);
         }
         call.respond(response);
+    }
+
+    /**
+     * Returns true if the client expected another broker or cluster at this address (KIP-1242). A client that knows only
+     * a bootstrap address names no cluster.
+     */
+    private boolean isMisrouted(ApiVersionsRequestData request) {
+        String ownClusterId = cluster.image().clusterId();
+        // A new broker that does not know its cluster id yet cannot compare it.
+        return request.clusterId() != null
+                && (request.nodeId() != cluster.self().value()
+                        || !(ownClusterId.isEmpty() || ownClusterId.equals(request.clusterId())));
     }
 
     /** Adds a feature with its single, fixed level. Older response versions omit these fields. */

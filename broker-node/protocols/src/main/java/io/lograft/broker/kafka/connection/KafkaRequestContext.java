@@ -105,8 +105,7 @@ public final class KafkaRequestContext {
             throw new UnreadableRequestException("a request of an unknown kind, " + key);
         }
         ApiKeys api = ApiKeys.forId(key);
-        boolean isAddressed = api == ApiKeys.API_VERSIONS && version == ApiVersionsV5Request.VERSION;
-        if (!isAddressed && (!api.isVersionSupported(version) || !api.isVersionEnabled(version, false))) {
+        if (!api.isVersionSupported(version) || !api.isVersionEnabled(version, false)) {
             if (api == ApiKeys.API_VERSIONS) {
                 RequestHeaderData header =
                         new RequestHeaderData().setCorrelationId(frame.getInt(frame.position() + CORRELATION_ID_AT));
@@ -118,11 +117,6 @@ public final class KafkaRequestContext {
         try {
             BoundedKafkaRequestReader fields = new BoundedKafkaRequestReader(frame);
             RequestHeaderData header = new RequestHeaderData(fields, api.requestHeaderVersion(version));
-            if (isAddressed) {
-                ApiMessage request = new ApiVersionsV5Request(fields);
-                return new KafkaRequestContext(
-                        api, ApiVersionsV5Request.RESPONSE_VERSION, header, request, frameBytes, connection);
-            }
             ApiMessage request = api.messageType.newRequest();
             request.read(fields, version);
             return new KafkaRequestContext(api, version, header, request, frameBytes, connection);

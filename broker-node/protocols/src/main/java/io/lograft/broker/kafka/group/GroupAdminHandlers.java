@@ -128,7 +128,11 @@ public final class GroupAdminHandlers {
                                 : CompletableFuture.completedFuture(reply))
                         .thenApply(reply -> new DeletableGroupResult()
                                 .setGroupId(group)
-                                .setErrorCode(KafkaErrors.code(call.api(), reply))))
+                                .setErrorCode(KafkaErrors.code(call.api(), reply))
+                                .setErrorMessage(
+                                        reply instanceof GroupReply.Refused refused
+                                                ? refused.failure().message()
+                                                : null)))
                 .toList();
         call.respondWith(KafkaRequestContext.all(deleted, all -> {
             DeleteGroupsResponseData response = new DeleteGroupsResponseData();

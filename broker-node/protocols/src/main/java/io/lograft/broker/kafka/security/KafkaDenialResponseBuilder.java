@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,9 +39,11 @@ public final class KafkaDenialResponseBuilder {
         ApiMessage denial = parsed(call, request)
                 .getErrorResponse(0, error.exception(why.message()))
                 .data();
+        // The library leaves the message out of these two.
         if (denial instanceof DeleteTopicsResponseData deletions) {
-            // The library leaves the message out of this one.
             deletions.responses().forEach(each -> each.setErrorMessage(why.message()));
+        } else if (denial instanceof DeleteGroupsResponseData deletions) {
+            deletions.results().forEach(each -> each.setErrorMessage(why.message()));
         }
         return denial;
     }

@@ -205,7 +205,7 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
                 KafkaDenialResponseBuilder.authorizeEach(
                         call,
                         TxnOffsetCommitRequestData::topics,
-                        topic -> authorizeTopic(READ, topic.name()),
+                        topic -> authorizeTopic(call.caller(), READ, topic.name(), topic.topicId()),
                         TxnOffsetCommitResponseData::topics);
             }
             case EndTxnRequestData end -> require(WRITE, Resource.transactionalId(end.transactionalId()));

@@ -12,6 +12,7 @@ import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +24,14 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles Kafka's TxnOffsetCommit request, which commits the offsets of a locally coordinated group as part of a
  * transaction.
  */
 public final class TxnOffsetCommitHandler implements KafkaRequestHandler {
+    private static final int FIRST_VERSION_WITH_TOPIC_IDS = 6;
+
     private final KafkaMetadataView cluster;
     private final TransactionCoordinatorService transactions;
 
@@ -45,15 +47,19 @@ public final class TxnOffsetCommitHandler implements KafkaRequestHandler {
         List<OffsetCommit> offsets = new ArrayList<>();
         List<TxnOffsetCommitResponsePartition> partitionResults = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic topic : request.topics()) {
-            TxnOffsetCommitResponseTopic result = new TxnOffsetCommitResponseTopic().setName(topic.name());
+            TxnOffsetCommitResponseTopic result =
+                    new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
             response.topics().add(result);
-            Optional<TopicImage> known = cluster.image().topic(topic.name());
+            Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
             for (TxnOffsetCommitRequestPartition requested : topic.partitions()) {
                 TxnOffsetCommitResponsePartition partition =
                         new TxnOffsetCommitResponsePartition().setPartitionIndex(requested.partitionIndex());
                 result.partitions().add(partition);
                 if (known.isEmpty() || requested.partitionIndex() < 0) {
-                    partition.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                    partition.setErrorCode(KafkaErrors.code(
+                            call.api(),
+                            ErrorCode.UNKNOWN_TOPIC,
+                            known.isEmpty() && call.version() >= FIRST_VERSION_WITH_TOPIC_IDS));
                     continue;
                 }
                 partitionResults.add(partition);
@@ -83,7 +89,9 @@ public final class TxnOffsetCommitHandler implements KafkaRequestHandler {
     private CompletableFuture<GroupReply> commit(KafkaRequestContext call, List<OffsetCommit> offsets) {
         TxnOffsetCommitRequestData request = call.request();
         MemberRef member = new MemberRef(
-                request.memberId(), KafkaProtocolConstants.orEmpty(request.groupInstanceId()), request.generationId());
+                request.memberId(),
+                KafkaProtocolConstants.orEmpty(request.groupInstanceId()),
+                request.generationIdOrMemberEpoch());
         return transactions.commitOffsets(
                 request.transactionalId(),
                 new TransactionalProducerIdAndEpoch(request.producerId(), request.producerEpoch()),

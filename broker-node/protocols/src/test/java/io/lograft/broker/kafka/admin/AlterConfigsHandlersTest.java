@@ -43,6 +43,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -185,6 +186,31 @@ final class AlterConfigsHandlersTest {
                     .as(key)
                     .isEqualTo(kafka.type.name());
         }
+    }
+
+    @Test
+    void eachGroupSettingOfKafkaHasItsTypeAndReadsBackOrIsRefusedOnPurpose() {
+        assertThat(GroupConfig.CONFIG_DEF.configKeys()).hasSizeGreaterThan(20);
+        GroupConfig.CONFIG_DEF.configKeys().forEach((key, kafka) -> {
+            // An empty value would remove the setting.
+            String value = Optional.ofNullable(ConfigDef.convertToString(kafka.defaultValue, kafka.type))
+                    .filter(text -> !text.isEmpty())
+                    .orElse("any");
+            // There are no streams groups, and Kafka does not document its internal settings.
+            boolean isRefused = key.startsWith("streams.") || key.endsWith(".assignor.offload.enable");
+
+            assertThat(alter(GROUP, "billing", SET, key, value))
+                    .as(key)
+                    .isEqualTo(isRefused ? Errors.INVALID_CONFIG : Errors.NONE);
+            if (!isRefused) {
+                assertThat(described(GROUP, "billing", key)).as(key).startsWith(value + " of 8");
+                assertThat(DescribeConfigsResponse.ConfigType.forId(
+                                        describe(GROUP, "billing").get(key).configType())
+                                .name())
+                        .as(key)
+                        .isEqualTo(kafka.type.name());
+            }
+        });
     }
 
     @Test

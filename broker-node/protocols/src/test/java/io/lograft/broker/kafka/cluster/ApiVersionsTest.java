@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The first request of a connection, also in versions that Kafka's classes here cannot write. */
+/** The first request of a connection, also in forms that Kafka's classes cannot write. */
 final class ApiVersionsTest {
     private static final int SELF = FuzzedBroker.SELF.value();
 
@@ -86,7 +86,7 @@ final class ApiVersionsTest {
     }
 
     private ApiVersionsResponseData ask(String clusterId, int brokerId) {
-        return answer(broker.send(request(5, clusterId, brokerId)), 4);
+        return answer(broker.send(request(5, clusterId, brokerId)), 5);
     }
 
     private static ApiVersionsResponseData answer(EmbeddedChannel client, int version) {

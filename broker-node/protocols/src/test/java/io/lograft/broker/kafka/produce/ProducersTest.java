@@ -56,9 +56,10 @@ final class ProducersTest {
         produce(BatchOptions.idempotent(Compression.NONE, 7, (short) 2, 0), 1_000, 1_000);
         produce(BatchOptions.idempotent(Compression.NONE, 7, (short) 2, 2), 1_000);
         DescribeProducersRequestData request = new DescribeProducersRequestData()
-                .setTopics(List.of(new DescribeProducersRequestData.TopicRequest()
-                        .setName(ServedBroker.TOPIC)
-                        .setPartitionIndexes(List.of(0, 0, 1, 9))));
+                .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                        List.of(new DescribeProducersRequestData.TopicRequest()
+                                .setName(ServedBroker.TOPIC)
+                                .setPartitionIndexes(List.of(0, 0, 1, 9)))));
 
         var partitions = ((DescribeProducersResponseData) broker.ask(ApiKeys.DESCRIBE_PRODUCERS, request))
                 .topics()

@@ -10,6 +10,7 @@ import io.lograft.record.TransactionMarker.Outcome;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -55,8 +56,19 @@ final class TransactionRequestsTest {
         producer.commitOffset(4);
         producer.end(Outcome.ABORT);
         assertThat(stableOffset()).isEqualTo(3);
-        assertThat(producer.epoch).isEqualTo((short) (versions == Versions.JAVA_4 ? 2 : 0));
+        assertThat(producer.epoch).isEqualTo((short) (versions.addOffsets < 0 ? 2 : 0));
         assertThat(describe("pay").transactionState()).isEqualTo("CompleteAbort");
+    }
+
+    /** A topic that was recreated has another id, so offsets of the former one cannot count for it. */
+    @Test
+    void anUnknownTopicIsReportedAsItWasNamed() {
+        Uuid former = new Uuid(404, 404);
+
+        assertThat(new WireProducer(broker, "by-id", Versions.JAVA_4_4).commitOffset(ServedBroker.TOPIC, former, 3))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        assertThat(new WireProducer(broker, "by-name", Versions.JAVA_4).commitOffset("none", former, 3))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test

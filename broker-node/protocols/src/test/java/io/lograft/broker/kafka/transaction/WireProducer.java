@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.model.TopicId;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -12,6 +13,7 @@ import io.lograft.record.TransactionMarker.Outcome;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -37,7 +39,8 @@ final class WireProducer {
         KAFKAJS(1, 1, 1, 1, 1, 7),
         LIBRDKAFKA(4, 0, 0, 3, 1, 10),
         JAVA_3_9(5, 3, 4, 4, 4, 11),
-        JAVA_4(5, -1, -1, 5, 5, 13);
+        JAVA_4(5, -1, -1, 5, 5, 13),
+        JAVA_4_4(5, -1, -1, 6, 5, 13);
 
         final int init;
         final int addPartitions;
@@ -135,6 +138,17 @@ final class WireProducer {
                             .setGroupId(GROUP));
             assertThat(Errors.forCode(added.errorCode())).isEqualTo(Errors.NONE);
         }
+        TopicId topic = broker.metadata()
+                .image()
+                .topic(ServedBroker.TOPIC)
+                .orElseThrow()
+                .id();
+        assertThat(commitOffset(ServedBroker.TOPIC, new Uuid(topic.high(), topic.low()), offset))
+                .isEqualTo(Errors.NONE);
+    }
+
+    /** Sends the topic's name or its id, whichever the version has, and checks that the answer repeats it. */
+    Errors commitOffset(String topic, Uuid topicId, long offset) {
         TxnOffsetCommitResponseData answer = broker.exchange(
                 connection,
                 versions.commitOffsets,
@@ -144,12 +158,15 @@ final class WireProducer {
                         .setProducerEpoch(epoch)
                         .setGroupId(GROUP)
                         .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
-                                .setName(ServedBroker.TOPIC)
+                                .setName(topic)
+                                .setTopicId(topicId)
                                 .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()
                                         .setCommittedOffset(offset))))));
-        assertThat(Errors.forCode(
-                        answer.topics().getFirst().partitions().getFirst().errorCode()))
-                .isEqualTo(Errors.NONE);
+        TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic result =
+                answer.topics().getFirst();
+        assertThat(result.name().equals(topic) || result.topicId().equals(topicId))
+                .isTrue();
+        return Errors.forCode(result.partitions().getFirst().errorCode());
     }
 
     EndTxnRequestData ending(Outcome outcome) {
