@@ -8,7 +8,7 @@
 
 # Has a JDK 25 at JAVA_HOME, Maven and bash.
 ARG BUILDER=maven:3.9-eclipse-temurin-25
-# Has glibc, libstdc++, and a shell with the usual commands. Testcontainers' modules for Kafka and "nc -z" need bash.
+# Has glibc, libstdc++, and a shell with the usual commands. Testcontainers' modules for Kafka, "nc -z" and cub need bash.
 ARG BASE=debian:13-slim
 # "off" leaves out the start-up caches.
 ARG LOGRAFT_AOT=on
@@ -33,7 +33,7 @@ ENV PATH=/opt/lograft/bin:/opt/lograft/java/bin:$PATH \
 
 EXPOSE 7400 7401 7402 8081 9092
 # The first success ends the start period, so a long one costs a fast machine nothing.
-HEALTHCHECK --interval=2s --timeout=30s --start-period=15m --retries=12 CMD ["lograft", "ready"]
+HEALTHCHECK --interval=2s --timeout=30s --start-period=15m --retries=12 CMD ["/opt/lograft/image/health-check"]
 ENTRYPOINT ["lograft"]
 CMD ["broker", "start"]
 

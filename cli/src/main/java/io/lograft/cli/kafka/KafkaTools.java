@@ -61,6 +61,7 @@ public final class KafkaTools {
                     Map.entry("kafka-acls", AclTool::acls),
                     Map.entry("kafka-cluster", KafkaClusterTools::cluster),
                     Map.entry("kafka-broker-api-versions", KafkaClusterTools::versions),
+                    Map.entry("kafka-metadata-quorum", MetadataQuorumTool::quorum),
                     Map.entry("kafka-get-offsets", GetOffsetsTool::offsets),
                     Map.entry("kafka-leader-election", ElectionAndDeleteRecordsTools::elections),
                     Map.entry("kafka-delete-records", ElectionAndDeleteRecordsTools::deletions),
@@ -77,6 +78,7 @@ public final class KafkaTools {
     /** {@code kafka-run-class.sh} names a tool by its class, of whatever package it was in that release. */
     private static final Map<String, String> CLASSES = Map.ofEntries(
             Map.entry("GetOffsetShell", "kafka-get-offsets"),
+            Map.entry("MetadataQuorumCommand", "kafka-metadata-quorum"),
             Map.entry("TopicCommand", "kafka-topics"),
             Map.entry("ConfigCommand", "kafka-configs"),
             Map.entry("ConsumerGroupCommand", "kafka-consumer-groups"),

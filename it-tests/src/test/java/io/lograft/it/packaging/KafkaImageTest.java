@@ -64,6 +64,31 @@ class KafkaImageTest {
     }
 
     @Test
+    void aContainerForCommandsServesABrokerOfAnotherUser() throws Exception {
+        String script = """
+    trap 'docker rm -fv "$1" "$1-tools" "$1-late" > /dev/null; docker volume rm "$1" > /dev/null' EXIT
+    docker run -d --name "$1" --network none --user 1000:1000 -v "$1:/var/lib/kafka/data" \\
+      -e KAFKA_LISTENERS=PLAINTEXT://:9092 -e KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 "$0" > /dev/null
+    docker run -d --name "$1-tools" --network "container:$1" --init "$0" sleep infinity > /dev/null
+    docker run -d --name "$1-late" --network none "$0" sh -c 'sleep 1000; lograft broker start' > /dev/null
+    docker exec "$1-late" /opt/lograft/image/health-check 2> /dev/null || echo waiting
+    docker run --rm --network none "$0" /opt/lograft/image/health-check
+    docker exec "$1-tools" cub kafka-ready -b localhost:9092 1 120
+    docker exec "$1-tools" cub sr-ready localhost 8081 60
+    docker exec "$1-tools" cub kafka-ready -b localhost:9092 2 1 2> /dev/null || echo "too few"
+    docker exec "$1-tools" kafka-metadata-quorum --bootstrap-server localhost:9092 describe --status | grep LeaderId
+    docker exec "$1-tools" kafka-metadata-quorum.sh --bootstrap-server localhost:9092 describe --replication
+    docker exec "$1" /opt/lograft/image/health-check
+    """;
+        String image = TestImages.broker().toString();
+
+        assertThat(Shell.inRoot()
+                        .run(LONG, "sh", "-ec", script, image, "lograft-test-" + UUID.randomUUID())
+                        .orFail())
+                .matches("waiting\nno broker is meant.*\ntoo few\nLeaderId: +1\nNodeId\t.*\n1 .*\tLeader\t\n");
+    }
+
+    @Test
     void aCloneWithoutLinksAndModesGivesTheSameCommands(@TempDir Path clone) throws Exception {
         String script = """
     cp -R bin config docker "$0" && cd "$0"
