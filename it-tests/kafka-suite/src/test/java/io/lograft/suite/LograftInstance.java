@@ -167,7 +167,7 @@ final class LograftInstance implements ClusterInstance {
 
     @Override
     public Map<String, Object> setClientSslConfig(Map<String, Object> settings) {
-        // A client of a cluster with certificates connects through a tunnel, which has the certificate.
+        // The suite's clients never use TLS, also where a test describes a cluster with it.
         return settings;
     }
 

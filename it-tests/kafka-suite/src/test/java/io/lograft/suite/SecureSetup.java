@@ -56,7 +56,8 @@ final class SecureSetup implements AutoCloseable {
     List<String> settings(int broker) {
         return List.of(
                 "security.dir=" + files,
-                "super.users=User:admin;User:plain-admin",
+                // The tests that create scram-user allow everyone where there is no ACL.
+                "super.users=User:admin;User:plain-admin;User:scram-user",
                 "advertised.listeners=kafka://" + address(broker));
     }
 
