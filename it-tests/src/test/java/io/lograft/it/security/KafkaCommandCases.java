@@ -122,6 +122,8 @@ abstract class KafkaCommandCases {
                 .containsSubsequence("for broker 2 are:", "in the cluster are:", "  log.retention.bytes=99000000000 ");
         runs("configs --alter --broker-defaults --delete-config log.retention.bytes");
         assertThat(runs("cluster list-endpoints")).hasLineCount(3);
+        assertThat(runs("metadata-quorum describe --status")).containsPattern("\nLeaderId: +[0-9]\n");
+        assertThat(runs("metadata-quorum describe --replication")).containsOnlyOnce("\tLeader");
         assertThat(runs("broker-api-versions"))
                 .containsSubsequence("(id: 1 ", "Produce(0): ", "(id: 2 ", "Produce(0): ");
     }

@@ -220,7 +220,8 @@ final class LeaderProduceHandler {
         acknowledgeCommitted(unreadable, effects);
         acknowledgeCommitted(pending, effects);
         if (nowMs >= unreadable.earliestDeadlineMs()) {
-            unreadable.expire(nowMs, request -> acknowledge(request.requestId, request.baseOffset, 1, 0, false, effects));
+            unreadable.expire(
+                    nowMs, request -> acknowledge(request.requestId, request.baseOffset, 1, 0, false, effects));
         }
         if (nowMs >= pending.earliestDeadlineMs()) {
             pending.expire(

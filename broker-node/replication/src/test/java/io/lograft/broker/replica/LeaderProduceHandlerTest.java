@@ -1,10 +1,10 @@
 package io.lograft.broker.replica;
 
-import io.lograft.model.ErrorCode;
-import java.util.stream.Stream;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** When a write with acks=1 is answered. */
