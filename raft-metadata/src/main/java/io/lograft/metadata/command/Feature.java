@@ -91,6 +91,7 @@ public enum Feature {
     /** Includes the brokers' announced defaults, and {@code flush.mode} among a topic's own settings. */
     SETTING_LAYERS(
             8, "topics that follow the cluster's `min.insync.replicas` and `flush.mode`, limits changed at run time"),
+    KAFKA_4_4_SETTINGS(8, "the settings that Kafka 4.3 and 4.4 added"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
     DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
 
