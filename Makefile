@@ -29,9 +29,11 @@
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench            Lograft beside Kafka in 25 minutes; writes the manual's tables and plots (bench/run --help says what can be set)
+#   make bench-production the same for TLS, groups at the tail, faulty disks, a restart and memory, in 40 minutes
+#   make bench-aims       the ratios to Kafka that the project aims for, in 20 minutes
 #   make bench-SUBJECT    one subject: clients compact console counts endurance failover healing join kafka keyed many mirror overload
 #                         queues restart start tables tiering transactions validation (docs/reference/benchmarks.md says what they measure)
-#   make profile          where a warm broker's CPU time goes, with flame graphs
+#   make profile          where a warm broker's CPU time goes, with flame graphs (CASES='^keyed' chooses the cases)
 
 MVN := mvn -B -q -Dtests.all=true
 PRODUCT := $(MVN) -T 2 -Dmaven.test.skip=true
@@ -134,7 +136,8 @@ bench:
 bench-%:
 	bench/run $*
 
-profile: bench-profile
+profile:
+	PROFILE=yes RUNS=1 SYSTEMS="$${SYSTEMS:-SDK}" CASES="$${CASES:-^(write 1 KiB|read 1 KiB, one group)$$}" bench/run default,production
 
 damage:
 	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.bits=8

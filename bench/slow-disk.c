@@ -4,6 +4,7 @@
 //   SLOW_DISK_IOPS    so many fsyncs of a process begin in a second; 0 for no limit
 //   SLOW_DISK_MICROS  each takes at least so long
 //   SLOW_DISK_SICK    a file; while it exists, each fsync takes 200 ms more
+//   SLOW_DISK_STALLS  a file; while it exists, no fsync ends during the first 200 ms of each second
 //
 // This is kinder than a real volume, on which the fsync of a growing file takes two or three operations.
 #define _GNU_SOURCE
@@ -25,7 +26,7 @@ static const int64_t SECOND_NS = 1000000000, SICK_NS = 200000000;
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static int (*real_fsync)(int), (*real_fdatasync)(int);
 static int64_t gap_ns, duration_ns;
-static const char *sick_file;
+static const char *sick_file, *stalls_file;
 static _Atomic int64_t *count;
 static _Atomic int64_t next_turn_ns;
 
@@ -40,6 +41,7 @@ static void set_up(void) {
     gap_ns = number("SLOW_DISK_IOPS") == 0 ? 0 : SECOND_NS / number("SLOW_DISK_IOPS");
     duration_ns = 1000 * number("SLOW_DISK_MICROS");
     sick_file = getenv("SLOW_DISK_SICK");
+    stalls_file = getenv("SLOW_DISK_STALLS");
 
     const char *directory = getenv("SLOW_DISK_COUNTS");
     if (directory == NULL) return;
@@ -70,9 +72,12 @@ static int slowed(int (**call)(int), int file) {
     if (count != NULL) ++*count;
     int64_t end_ns = take_turn() + duration_ns;
     if (sick_file != NULL && access(sick_file, F_OK) == 0) end_ns += SICK_NS;
+    if (stalls_file != NULL && end_ns % SECOND_NS < SICK_NS && access(stalls_file, F_OK) == 0) {
+        end_ns += SICK_NS - end_ns % SECOND_NS;
+    }
     int result = (*call)(file), failure = errno;
     struct timespec end = {.tv_sec = end_ns / SECOND_NS, .tv_nsec = end_ns % SECOND_NS};
-    while ((gap_ns + duration_ns > 0 || sick_file != NULL)
+    while ((gap_ns + duration_ns > 0 || sick_file != NULL || stalls_file != NULL)
            && clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &end, NULL) == EINTR) continue;
     errno = failure;
     return result;

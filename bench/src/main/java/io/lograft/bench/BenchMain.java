@@ -3,6 +3,7 @@ package io.lograft.bench;
 import io.lograft.bench.cases.BenchCaseCatalog;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.report.BenchAim;
 import io.lograft.bench.report.BenchDocsWriter;
 import io.lograft.bench.report.BenchResultFile;
 import io.lograft.bench.report.BenchResults;
@@ -20,7 +21,9 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.AppInfoParser;
 
@@ -32,6 +35,10 @@ public final class BenchMain {
     private static final Path HOME = Path.of(System.getProperty("lograft.home", "."));
     private static final String UNFIT =
             " **This run did not follow the method, so its figures are not fit to publish.**";
+
+    /** The subjects that have a time budget, and whose cases are in the manual. */
+    private static final List<String> PLANNED_SUBJECTS =
+            List.of(BenchCaseCatalog.DEFAULT, BenchCaseCatalog.PRODUCTION, BenchCaseCatalog.AIMS);
 
     private BenchMain() {}
 
@@ -62,8 +69,12 @@ public final class BenchMain {
     /** Runs the cases, and returns whether all succeeded. */
     private static boolean measure(String subject, BenchOptions options) throws Exception {
         BenchCaseCatalog catalog = new BenchCaseCatalog(options);
-        List<BenchCase> cases = options.select(Stream.of(subject.split(",", -1))
+        List<String> subjects = List.of(subject.split(",", -1));
+        // A case that two subjects have runs once.
+        Set<String> names = new HashSet<>();
+        List<BenchCase> cases = options.select(subjects.stream()
                 .flatMap(each -> catalog.of(each).stream())
+                .filter(each -> names.add(each.name()))
                 .toList());
         Path directory = Path.of(
                         options.text("BENCH_DIR", HOME.resolve("target/bench").toString()))
@@ -73,7 +84,8 @@ public final class BenchMain {
         BenchEnvironment workbench = new BenchEnvironment(HOME, directory, name.replace(',', '+'));
         Runtime.getRuntime().addShutdownHook(new Thread(workbench::close));
         // A missing tool shows now, and not in the middle of the run.
-        if (cases.stream().anyMatch(each -> each.contenders().contains(BenchmarkedSystem.KAFKA))) {
+        if (!options.has("BASELINE")
+                && cases.stream().anyMatch(each -> each.contenders().contains(BenchmarkedSystem.KAFKA))) {
             workbench.kafkaHome();
         }
         if (cases.stream().anyMatch(each -> each.shape().hardware() == BenchClusterSpec.Hardware.CLOUD)) {
@@ -84,15 +96,22 @@ public final class BenchMain {
         results.append(List.of(BenchSample.note(describe(workbench) + (options.isStandard() ? "" : UNFIT))));
         System.err.println("The results go to " + path);
 
-        boolean isDefaultRun = subject.equals(BenchCaseCatalog.DEFAULT) && options.isFullRun();
-        new BenchCaseRunner(workbench, options, results).run(cases, isDefaultRun && !options.has("RUNS"));
+        boolean hasPlan = subjects.stream().allMatch(PLANNED_SUBJECTS::contains);
+        new BenchCaseRunner(workbench, options, results)
+                .run(cases, hasPlan && options.isFullRun() && !options.has("RUNS"));
 
-        List<BenchSample> samples = results.read();
-        BenchResults all = new BenchResults(samples);
-        System.out.println(BenchTableFormatter.table(all, all.cases("")));
-        if (isDefaultRun) {
-            BenchDocsWriter.write(HOME, samples);
-        } else if (subject.equals(BenchCaseCatalog.DEFAULT) && options.isStandard()) {
+        BenchResults all = new BenchResults(results.read());
+        String table = BenchTableFormatter.table(all, all.cases(""));
+        System.out.println(options.has("BASELINE") ? table.replace("Kafka |", "baseline |") : table);
+        if (subjects.contains(BenchCaseCatalog.AIMS)) {
+            System.out.println(BenchAim.table(all));
+        }
+        if (hasPlan && options.isFullRun() && !subjects.contains(BenchCaseCatalog.AIMS)) {
+            // A rate that no system has reached this time must not keep its earlier results.
+            BenchResults others = new BenchResults(new BenchResultFile(HOME.resolve(BenchDocsWriter.RESULTS)).read())
+                    .without(cases.stream().map(BenchCase::name).toList());
+            BenchDocsWriter.write(HOME, others.updatedBy(all.samples()));
+        } else if (hasPlan && options.isStandard()) {
             System.err.println("To put these cases into the manual, run: bench/run report " + BenchDocsWriter.RESULTS
                     + " " + path);
         }

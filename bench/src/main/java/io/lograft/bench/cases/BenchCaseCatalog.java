@@ -1,5 +1,6 @@
 package io.lograft.bench.cases;
 
+import io.lograft.bench.cluster.BenchCluster.DiskFault;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.run.BenchCase;
@@ -20,19 +21,22 @@ import java.util.stream.Stream;
  */
 public record BenchCaseCatalog(BenchOptions options) {
     public static final String DEFAULT = "default";
+    public static final String PRODUCTION = "production";
+    public static final String AIMS = "aims";
 
     private static final BenchClusterSpec ONE = BenchClusterSpec.ONE;
     private static final BenchClusterSpec THREE = BenchClusterSpec.THREE;
     private static final BenchClusterSpec CLOUD = BenchClusterSpec.CLOUD;
+    private static final BenchClusterSpec TLS = BenchClusterSpec.TLS;
 
     public List<BenchCase> of(String subject) {
         Map<String, Supplier<List<BenchCase>>> subjects = new TreeMap<>();
         subjects.put(DEFAULT, this::defaults);
+        subjects.put(PRODUCTION, this::production);
+        subjects.put(AIMS, this::aims);
         subjects.put(
                 "kafka",
-                () -> bulk().stream()
-                        .map(each -> each.only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT))
-                        .toList());
+                () -> bulk().stream().map(BenchCaseCatalog::withKafkaClient).toList());
         subjects.put("keyed", this::keyed);
         subjects.put(
                 "failover",
@@ -119,11 +123,6 @@ public record BenchCaseCatalog(BenchOptions options) {
                 () -> List.of(BenchCase.of("compaction", ONE, ExternalToolBenchmarks::compact)
                         .only(BenchmarkedSystem.SDK)
                         .withoutWarmUp()));
-        subjects.put(
-                "profile",
-                () -> List.of(sdk("profile", THREE, ExternalToolBenchmarks::profile)
-                        .withoutWarmUp()
-                        .withRounds(1)));
         if (!subjects.containsKey(subject)) {
             throw new IllegalArgumentException(
                     "there is no subject " + subject + "; there are " + String.join(", ", subjects.keySet()));
@@ -142,10 +141,71 @@ public record BenchCaseCatalog(BenchOptions options) {
         cases.add(event("kill-leader").within(120));
         // The cloud setup starts new brokers, so most of this budget is JIT warm-up.
         cases.add(keyed("cloud", CLOUD, 1_000, 100).within(290));
-        cases.add(BenchCase.of("slow disk", CLOUD, BrokerFailureBenchmarks::slowDisk)
-                .warmedIfCold(BrokerFailureBenchmarks::warmUp)
-                .within(160));
+        cases.add(faultyDisk(DiskFault.SLOW, "commit").within(175));
         return cases;
+    }
+
+    /** Returns the cases that are closer to a production cluster. Restarted brokers are cold, so that case is late. */
+    private List<BenchCase> production() {
+        List<BenchCase> cases = new ArrayList<>(List.of(
+                tail("", THREE).within(220),
+                memory().within(280),
+                kafkaClient("first minute after a restart", THREE, LatencyBenchmarks::afterRestart)
+                        .warmedIfCold(BrokerFailureBenchmarks::warmUp)
+                        .within(560),
+                tail("TLS, ", TLS).within(260),
+                BenchCase.of(
+                                "TLS, write 1 KiB",
+                                TLS,
+                                trial -> ThroughputBenchmarks.write(trial, BenchPayload.KIB, "none"))
+                        .within(70),
+                BenchCase.of("TLS, read 1 KiB, one group", TLS, trial -> ThroughputBenchmarks.read(trial, 1))
+                        .within(110),
+                keyed("TLS, keyed", TLS, 1_000, 100).within(200),
+                // The cloud setup starts new brokers, so half of this budget is JIT warm-up.
+                faultyDisk(DiskFault.STALLING, "commit").within(330)));
+        for (String mode : otherFlushModes()) {
+            cases.add(faultyDisk(DiskFault.STALLING, mode).within(190));
+            cases.add(faultyDisk(DiskFault.SLOW, mode).within(175));
+        }
+        return cases;
+    }
+
+    /** Returns the cases of {@code BenchAim}. Those that take long run only with Kafka's client. */
+    private List<BenchCase> aims() {
+        return List.of(
+                keyed("keyed", THREE, 1_000, 100).within(250),
+                readByOneGroup().within(85),
+                memory().within(265),
+                withKafkaClient(tail("TLS, ", TLS)).within(190),
+                withKafkaClient(faultyDisk(DiskFault.SLOW, otherFlushModes().getFirst()))
+                        .within(270));
+    }
+
+    private List<String> otherFlushModes() {
+        return options.words("MODES", "quorum");
+    }
+
+    private static BenchCase tail(String prefix, BenchClusterSpec shape) {
+        return BenchCase.of(prefix + "one writer and three groups", shape, ThroughputBenchmarks::writeAndReadTail);
+    }
+
+    /** A JVM that has run for a while is larger, by its compiled code and by the part of its heap that it has used. */
+    private static BenchCase memory() {
+        return kafkaClient("memory after bulk traffic", THREE, ThroughputBenchmarks::memoryAfterBulk)
+                .warmedIfCold(ThroughputBenchmarks::writeAndReadTail);
+    }
+
+    private static BenchCase faultyDisk(DiskFault fault, String flushMode) {
+        String name =
+                fault.name().toLowerCase(Locale.ROOT) + " disk" + (flushMode.equals("commit") ? "" : ", " + flushMode);
+        return BenchCase.of(name, CLOUD, trial -> BrokerFailureBenchmarks.faultyDisk(trial, fault, flushMode))
+                .warmedBy(trial -> BrokerFailureBenchmarks.warmUpDisks(trial, flushMode));
+    }
+
+    private static BenchCase readByOneGroup() {
+        return BenchCase.of("read 1 KiB, one group", THREE, trial -> ThroughputBenchmarks.read(trial, 1))
+                .withRounds(5);
     }
 
     private static List<BenchCase> bulk() {
@@ -154,9 +214,7 @@ public record BenchCaseCatalog(BenchOptions options) {
                 write("200 B", BenchPayload.SMALL, "none").within(45),
                 write("1 KiB, lz4", BenchPayload.KIB, "lz4").within(55),
                 write("1 KiB, zstd", BenchPayload.KIB, "zstd").within(50),
-                BenchCase.of("read 1 KiB, one group", THREE, trial -> ThroughputBenchmarks.read(trial, 1))
-                        .withRounds(5)
-                        .within(85),
+                readByOneGroup().within(85),
                 BenchCase.of("read 1 KiB, five groups", THREE, trial -> ThroughputBenchmarks.read(trial, 5))
                         .within(60));
     }
@@ -238,6 +296,10 @@ public record BenchCaseCatalog(BenchOptions options) {
     }
 
     private static BenchCase kafkaClient(String name, BenchClusterSpec shape, BenchCase.Steps steps) {
-        return BenchCase.of(name, shape, steps).only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT);
+        return withKafkaClient(BenchCase.of(name, shape, steps));
+    }
+
+    private static BenchCase withKafkaClient(BenchCase any) {
+        return any.only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT);
     }
 }

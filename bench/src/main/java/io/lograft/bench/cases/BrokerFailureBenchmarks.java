@@ -60,10 +60,10 @@ final class BrokerFailureBenchmarks {
                     ? brokers.topics().controller()
                     : nonControllerLeader(brokers, topic, 0);
             FixedRateLoad load = LatencyBenchmarks.start(trial, topic, WORKLOAD);
-            FixedRateLoad.Latencies latencies = measureWithoutLoss(load, () -> {
+            FixedRateLoad.Latencies latencies = trial.watchCompilers(() -> measureWithoutLoss(load, () -> {
                 fault.inject(brokers, victim);
                 Thread.sleep(trial.options().time(2));
-            });
+            }));
             trial.figure(BenchSample.LONGEST_WRITE, latencies.writeMaxMs());
             trial.figure(BenchSample.LONGEST, latencies.maxMs());
             trial.closeResources();
@@ -74,22 +74,37 @@ final class BrokerFailureBenchmarks {
         };
     }
 
-    private static void restartAll(BenchCluster brokers) throws Exception {
+    static void restartAll(BenchCluster brokers) throws Exception {
         for (int id : brokers.ids()) {
             brokers.stop(id);
             brokers.repair();
         }
     }
 
-    /** The window covers the time in which Lograft finds the slow disk, and some seconds after it. */
-    static void slowDisk(BenchTrial trial) throws Exception {
+    /** Warms the code that a flush mode runs with healthy disks, and while one of them is late. */
+    static void warmUpDisks(BenchTrial trial, String flushMode) throws Exception {
         BenchCluster brokers = trial.brokers();
-        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
+        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, brokers.flushModeSettings(flushMode));
         int victim = nonControllerLeader(brokers, topic, SLOW_DISKS.getAndIncrement());
         FixedRateLoad load = LatencyBenchmarks.start(trial, topic, WORKLOAD);
-        brokers.slowDown(victim);
-        FixedRateLoad.Latencies first =
-                measureWithoutLoss(load, () -> Thread.sleep(trial.options().time(10)));
+        trial.watchCompilers(() -> measureWithoutLoss(load, () -> {
+            Thread.sleep(trial.options().time(4));
+            brokers.inject(victim, BenchCluster.DiskFault.STALLING);
+            Thread.sleep(trial.options().time(2));
+        }));
+        brokers.repair();
+    }
+
+    /** The window begins with the fault. It covers the time in which Lograft finds a sick disk, and some seconds more. */
+    static void faultyDisk(BenchTrial trial, BenchCluster.DiskFault fault, String flushMode) throws Exception {
+        BenchCluster brokers = trial.brokers();
+        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, brokers.flushModeSettings(flushMode));
+        int victim = nonControllerLeader(brokers, topic, SLOW_DISKS.getAndIncrement());
+        FixedRateLoad load = LatencyBenchmarks.start(trial, topic, WORKLOAD);
+        FixedRateLoad.Latencies first = trial.watchCompilers(() -> measureWithoutLoss(load, () -> {
+            brokers.inject(victim, fault);
+            Thread.sleep(trial.options().time(10));
+        }));
         FixedRateLoad.Latencies later =
                 measureWithoutLoss(load, () -> Thread.sleep(trial.options().time(2)));
         trial.figure(BenchSample.P50, first.p50Ms());

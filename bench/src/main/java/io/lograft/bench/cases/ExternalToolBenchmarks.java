@@ -1,8 +1,6 @@
 package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchEnvironment;
-import io.lograft.bench.load.BenchPayload;
-import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchOptions;
@@ -27,10 +25,9 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The benchmark cases whose measurement is done by an external program. They cover the Python and Node.js clients,
- * compaction, the web console and profiling.
+ * compaction and the web console.
  */
 final class ExternalToolBenchmarks {
-    private static final String PROFILER = "tools.profiler:async-profiler:4.6";
     private static final List<String> PAGES = List.of(
             "/api/cluster",
             "/api/topics",
@@ -165,77 +162,5 @@ final class ExternalToolBenchmarks {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
-    }
-
-    /** Samples one warm broker with async-profiler, while the cluster is written to and while it is read. */
-    static void profile(BenchTrial trial) throws Exception {
-        BenchEnvironment workbench = trial.workbench();
-        Path library = fetchProfiler(workbench);
-        String pid = trial.brokers().pids().getLast().toString();
-        Map<String, String> settings = Map.of("flush.mode", trial.options().text("MODE", "commit"));
-        int count = trial.options().scaled(trial.options().number("RECORDS", 1_000_000));
-        for (int left = trial.options().scaled(trial.options().number("WARM", 5)); left >= 0; left--) {
-            String topic = trial.newName();
-            trial.brokers().topics().create(topic, ThroughputBenchmarks.PARTITIONS, settings);
-            for (String load : List.of("produce", "consume")) {
-                Path graph = workbench.logs().resolve(load + ".html");
-                if (left == 0) {
-                    workbench.run(
-                            BenchEnvironment.jdk("jcmd"),
-                            pid,
-                            "JVMTI.agent_load",
-                            library.toString(),
-                            "\"start,event=cpu,interval=1ms,threads\"");
-                }
-                trial.time(
-                        load,
-                        load.equals("produce")
-                                ? () -> MaxThroughputLoad.fill(trial.driver(), topic, BenchPayload.KIB, count)
-                                : () -> MaxThroughputLoad.read(
-                                        trial.closeAtEnd(trial.driver().replay(topic, trial.newName())), count));
-                if (left == 0) {
-                    Path flat = workbench.logs().resolve(load + ".txt");
-                    workbench.run(
-                            BenchEnvironment.jdk("jcmd"),
-                            pid,
-                            "JVMTI.agent_load",
-                            library.toString(),
-                            "\"dump,flat=20,file=" + flat + "\"");
-                    workbench.run(
-                            BenchEnvironment.jdk("jcmd"),
-                            pid,
-                            "JVMTI.agent_load",
-                            library.toString(),
-                            "\"stop,flamegraph,threads,file=" + graph + "\"");
-                    System.out.println("== " + load + ": " + graph + "\n" + Files.readString(flat));
-                }
-            }
-            trial.closeResources();
-            trial.brokers().topics().delete(Set.of(topic));
-        }
-    }
-
-    private static Path fetchProfiler(BenchEnvironment workbench) throws Exception {
-        Path directory = workbench.newDirectory("profiler");
-        workbench.run(
-                "mvn",
-                "-B",
-                "-q",
-                "-N",
-                "dependency:copy",
-                "-Dartifact=" + PROFILER,
-                "-Dmdep.stripVersion=true",
-                "-DoutputDirectory=" + directory);
-        String entry = (System.getProperty("os.arch").equals("aarch64") ? "linux-arm64" : "linux-x64")
-                + "/libasyncProfiler.so";
-        workbench.run(
-                BenchEnvironment.jdk("jar"),
-                "-x",
-                "-f",
-                directory.resolve("async-profiler.jar").toString(),
-                "-C",
-                directory.toString(),
-                entry);
-        return directory.resolve(entry);
     }
 }

@@ -99,7 +99,8 @@ final class FeatureBenchmarks {
             BenchClientAdapter.Batching batching =
                     BenchClientAdapter.Batching.LARGE.with(trial.options().text("CODEC", "lz4"));
             MaxThroughputLoad.write(
-                    trial.closeAtEnd(new KafkaLoadDriver(addresses).writer(topic, batching)),
+                    trial.closeAtEnd(
+                            new KafkaLoadDriver(Map.of("bootstrap.servers", addresses)).writer(topic, batching)),
                     BenchPayload.SMALL::value,
                     count,
                     Duration.ofDays(1));

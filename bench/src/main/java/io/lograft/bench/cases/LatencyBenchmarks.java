@@ -1,5 +1,6 @@
 package io.lograft.bench.cases;
 
+import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.load.BenchClientAdapter;
@@ -36,6 +37,21 @@ final class LatencyBenchmarks {
                 topic,
                 new FixedRateLoad.Workload(rate, BenchPayload.SMALL, BenchClientAdapter.Batching.DEFAULT));
         steady(trial, load, trial.options().number("WINDOW", 6));
+    }
+
+    /** Restarts the brokers in turn, and measures their first minute of work, with the load of the lowest rate. */
+    static void afterRestart(BenchTrial trial) throws Exception {
+        BenchCluster brokers = trial.brokers();
+        BrokerFailureBenchmarks.restartAll(brokers);
+        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
+        FixedRateLoad load = trial.closeAtEnd(new FixedRateLoad(
+                trial.driver(),
+                topic,
+                new FixedRateLoad.Workload(5_000, BenchPayload.KIB, BenchClientAdapter.Batching.LARGE)));
+        BenchProcessUsage before = BenchProcessUsage.of(brokers.pids());
+        steady(trial, load, 60);
+        long compilerMicros = BenchProcessUsage.of(brokers.pids()).since(before).compilerMicros();
+        trial.figure("brokers' JIT compilers, µs a record", compilerMicros / (double) load.dueCount());
     }
 
     /**

@@ -7,7 +7,8 @@ import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.load.MaxThroughputLoad;
-import io.lograft.bench.load.SdkLoadDriver;
+import io.lograft.bench.load.TailReadingLoad;
+import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchTrial;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -27,6 +28,11 @@ final class ThroughputBenchmarks {
 
     /** It bounds what a round puts on the disk, however fast the machine is. */
     private static final long WRITTEN_BYTES_MAX = 1L << 30;
+
+    private static final long KIB_RECORDS_MAX = WRITTEN_BYTES_MAX >> 10;
+
+    /** Lograft waits for 20 idle seconds, and the JVM trims the C library's memory every ten. */
+    private static final int REST_SECONDS = 33;
 
     private ThroughputBenchmarks() {}
 
@@ -75,6 +81,31 @@ final class ThroughputBenchmarks {
         });
     }
 
+    /** Measures how many records a second one producer writes and three groups read, at the same time. */
+    static void writeAndReadTail(BenchTrial trial) throws Exception {
+        String topic = trial.newTopic(PARTITIONS, Map.of());
+        List<BenchClientAdapter.Reader> groups = new ArrayList<>();
+        while (groups.size() < 3) {
+            groups.add(trial.closeAtEnd(trial.driver().replay(topic, trial.newName())));
+        }
+        BenchClientAdapter.Writer writer =
+                trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE));
+        TailReadingLoad load = new TailReadingLoad(writer, groups);
+        trial.meter(() -> load.run(KIB_RECORDS_MAX, trial.options().time(4)));
+    }
+
+    /** Measures the resident memory when the same number of records has been written and read, and after a rest. */
+    static void memoryAfterBulk(BenchTrial trial) throws Exception {
+        String topic = trial.newTopic(PARTITIONS, Map.of());
+        int count = trial.options().scaled(trial.options().number("RECORDS", 750_000));
+        MaxThroughputLoad.fill(trial.driver(), topic, BenchPayload.KIB, count);
+        MaxThroughputLoad.read(trial.closeAtEnd(trial.driver().replay(topic, trial.newName())), count);
+        List<Long> pids = trial.brokers().pids();
+        trial.figure("a broker's resident memory as the traffic ends, MiB", BenchProcessUsage.memoryMib(pids, "VmRSS"));
+        Thread.sleep(trial.options().time(REST_SECONDS));
+        trial.figure(BenchSample.MEMORY_AT_REST, BenchProcessUsage.memoryMib(pids, "VmRSS"));
+    }
+
     /** Writes for a minute to a topic whose retention keeps deleting. */
     static void endure(BenchTrial trial) throws Exception {
         String topic = trial.sharedTopic(
@@ -99,8 +130,7 @@ final class ThroughputBenchmarks {
         String topic = trial.newTopic(PARTITIONS, Map.of());
         List<Producer> producers = new ArrayList<>();
         while (producers.size() < connections) {
-            Lograft cluster = trial.closeAtEnd(new SdkLoadDriver(trial.lograft().grpcAddresses()))
-                    .cluster();
+            Lograft cluster = trial.closeAtEnd(trial.sdk()).cluster();
             producers.add(cluster.producer(
                     ProducerOptions.builder().bufferBytes(2 << 20).build()));
         }

@@ -30,7 +30,7 @@ final class TieredStorageBenchmark {
         LograftBenchCluster brokers = trial.closeAtEnd(new LograftBenchCluster(
                 trial.workbench(), new BenchClusterSpec(3, BenchClusterSpec.Hardware.LOCAL, startStore(trial))));
         brokers.start();
-        BenchClientAdapter driver = trial.closeAtEnd(new SdkLoadDriver(brokers.grpcAddresses()));
+        BenchClientAdapter driver = trial.closeAtEnd(new SdkLoadDriver(brokers.grpcAddresses(), brokers.credentials()));
         int count = trial.options().scaled(trial.options().number("RECORDS", 1_000_000));
         // The second pass is warm, and its figures replace those of the first.
         for (String kind : List.of("local", "tiered", "local", "tiered")) {

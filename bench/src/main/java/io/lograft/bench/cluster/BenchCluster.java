@@ -2,6 +2,7 @@ package io.lograft.bench.cluster;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +10,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -29,6 +32,21 @@ public abstract class BenchCluster implements Closeable {
     private final List<DelayingTcpProxy> relays = new ArrayList<>();
     private BenchTopicAdmin topics;
 
+    /** A fault of a broker's simulated cloud volume. It lasts while a file exists, whose name is in the variable. */
+    public enum DiskFault {
+        /** Each fsync takes 200 ms more. */
+        SLOW("SLOW_DISK_SICK"),
+
+        /** No fsync ends during 200 ms of each second. */
+        STALLING("SLOW_DISK_STALLS");
+
+        private final String variable;
+
+        DiskFault(String variable) {
+            this.variable = variable;
+        }
+    }
+
     BenchCluster(BenchEnvironment workbench, BenchClusterSpec shape, String name) throws IOException {
         this.workbench = workbench;
         this.shape = shape;
@@ -42,19 +60,40 @@ public abstract class BenchCluster implements Closeable {
 
     abstract String voterAddress(int id) throws IOException;
 
+    /** Returns the topic settings that choose one of Lograft's flush modes. Kafka keeps its default. */
+    public abstract Map<String, String> flushModeSettings(String mode);
+
     /** Starts all brokers, and returns when they serve. */
     public final void start() throws Exception {
+        if (hasTls()) {
+            createCertificates();
+        }
         for (int id : ids()) {
             configure(id);
         }
-        topics = new BenchTopicAdmin(kafkaAddresses(), shape);
+        topics = new BenchTopicAdmin(kafkaClientSettings(), shape);
         repair();
+    }
+
+    /** Both systems get their certificates from Lograft's command, so their keys are of the same kind. */
+    private void createCertificates() throws IOException, InterruptedException {
+        String brokers = ids().stream().map(id -> id + "@" + HOST).collect(Collectors.joining(","));
+        workbench.run(
+                workbench.source("bin/lograft"),
+                "security",
+                "init",
+                "--dir",
+                adminFiles().toString(),
+                "--brokers",
+                brokers);
     }
 
     /** Ends all faults and starts the brokers that do not run. Returns when every replica is in sync. */
     public final void repair() throws Exception {
         for (int id : ids()) {
-            Files.deleteIfExists(sickFile(id));
+            for (DiskFault fault : DiskFault.values()) {
+                Files.deleteIfExists(faultFile(id, fault));
+            }
             if (!processes.containsKey(id) || !processes.get(id).isAlive()) {
                 processes.put(id, workbench.start(directory.getFileName() + "-" + id, environment(id), command(id)));
             }
@@ -76,9 +115,10 @@ public abstract class BenchCluster implements Closeable {
                     "SLOW_DISK_IOPS",
                     "3000",
                     "SLOW_DISK_MICROS",
-                    "1000",
-                    "SLOW_DISK_SICK",
-                    sickFile(id).toString()));
+                    "1000"));
+            for (DiskFault fault : DiskFault.values()) {
+                environment.put(fault.variable, faultFile(id, fault).toString());
+            }
         }
         return environment;
     }
@@ -117,9 +157,20 @@ public abstract class BenchCluster implements Closeable {
         workbench.run("sh", "-c", "kill -" + name + " " + processes.get(id).pid());
     }
 
-    /** Adds 200 ms to each fsync of a broker on a cloud volume, until the cluster is repaired. */
-    public final void slowDown(int id) throws IOException {
-        Files.createFile(sickFile(id));
+    /** Gives a broker's cloud volume a fault, until the cluster is repaired. */
+    public final void inject(int id, DiskFault fault) throws IOException {
+        Files.createFile(faultFile(id, fault));
+    }
+
+    /** Returns what Kafka's clients need to connect: the addresses, and with TLS the certificates. */
+    public final Map<String, Object> kafkaClientSettings() throws IOException {
+        Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", kafkaAddresses()));
+        if (hasTls()) {
+            Properties tls = new Properties();
+            tls.load(new StringReader(Files.readString(adminFiles().resolve("client.properties"))));
+            tls.stringPropertyNames().forEach(name -> settings.put(name, tls.getProperty(name)));
+        }
+        return settings;
     }
 
     public final String kafkaAddresses() throws IOException {
@@ -170,8 +221,21 @@ public abstract class BenchCluster implements Closeable {
         return directory.resolve(id + ".properties");
     }
 
-    private Path sickFile(int id) {
-        return directory.resolve(id + ".sick");
+    final boolean hasTls() {
+        return shape.security() == BenchClusterSpec.Security.TLS;
+    }
+
+    /** The directory with the CA's certificate, and with the certificate of the user that all clients are. */
+    final Path adminFiles() {
+        return directory.resolve("security");
+    }
+
+    final Path certificateFiles(int id) {
+        return adminFiles().resolve("broker-" + id);
+    }
+
+    private Path faultFile(int id, DiskFault fault) {
+        return directory.resolve(id + "." + fault);
     }
 
     private boolean isCloud() {

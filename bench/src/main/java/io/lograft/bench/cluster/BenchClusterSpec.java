@@ -8,9 +8,10 @@ import java.util.Map;
  *
  * @param settings for Lograft's brokers
  */
-public record BenchClusterSpec(int brokers, Hardware hardware, Map<String, String> settings) {
+public record BenchClusterSpec(int brokers, Hardware hardware, Security security, Map<String, String> settings) {
     public static final BenchClusterSpec ONE = new BenchClusterSpec(1, Hardware.LOCAL, Map.of());
     public static final BenchClusterSpec THREE = new BenchClusterSpec(3, Hardware.LOCAL, Map.of());
+    public static final BenchClusterSpec TLS = new BenchClusterSpec(3, Hardware.LOCAL, Security.TLS, Map.of());
 
     /** The short probation lets the next round begin soon after a disk has recovered. */
     public static final BenchClusterSpec CLOUD =
@@ -22,6 +23,19 @@ public record BenchClusterSpec(int brokers, Hardware hardware, Map<String, Strin
 
         /** A broker gets 3,000 fsyncs a second of at least 1 ms each. Bytes take 1 ms to reach it, and 1 ms back. */
         CLOUD
+    }
+
+    /** How the connections of clients, of replication and of the quorum are protected. */
+    public enum Security {
+        PLAINTEXT,
+
+        /** Both ends of each connection have a certificate. */
+        TLS
+    }
+
+    /** Describes a cluster without TLS. */
+    public BenchClusterSpec(int brokers, Hardware hardware, Map<String, String> settings) {
+        this(brokers, hardware, Security.PLAINTEXT, settings);
     }
 
     public short replicas() {

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * @param workMicros the CPU time without that of the JIT compilers
  */
 public record BenchProcessUsage(long workMicros, long compilerMicros) {
+    public static final BenchProcessUsage NONE = new BenchProcessUsage(0, 0);
+
     private static final long MICROS_PER_TICK = 10_000;
     private static final int OWN_TIME_FIELD = 11;
     private static final int CHILDREN_TIME_FIELD = 13;
@@ -40,6 +42,15 @@ public record BenchProcessUsage(long workMicros, long compilerMicros) {
     public BenchProcessUsage since(BenchProcessUsage earlier) {
         long compilers = compilerMicros - earlier.compilerMicros;
         return new BenchProcessUsage(workMicros - earlier.workMicros + Math.min(0, compilers), Math.max(0, compilers));
+    }
+
+    public BenchProcessUsage plus(BenchProcessUsage other) {
+        return new BenchProcessUsage(workMicros + other.workMicros, compilerMicros + other.compilerMicros);
+    }
+
+    /** The share of the CPU time that the JIT compilers took. */
+    public double compilingShare() {
+        return compilerMicros / (double) Math.max(1, compilerMicros + workMicros);
     }
 
     /** The CPU time of all commands that this program has run to their end. */

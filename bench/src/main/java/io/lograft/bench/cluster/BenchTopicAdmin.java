@@ -23,9 +23,10 @@ public final class BenchTopicAdmin implements Closeable {
     private final BenchClusterSpec shape;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
 
-    BenchTopicAdmin(String addresses, BenchClusterSpec shape) {
-        admin = Admin.create(
-                Map.of("bootstrap.servers", addresses, "reconnect.backoff.max.ms", 100, "retry.backoff.max.ms", 100));
+    BenchTopicAdmin(Map<String, Object> connection, BenchClusterSpec shape) {
+        Map<String, Object> settings = new HashMap<>(connection);
+        settings.putAll(Map.of("reconnect.backoff.max.ms", 100, "retry.backoff.max.ms", 100));
+        admin = Admin.create(settings);
         this.shape = shape;
     }
 

@@ -3,7 +3,9 @@ package io.lograft.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -24,24 +26,29 @@ public final class KafkaBenchCluster extends BenchCluster {
     @Override
     void configure(int id) throws IOException, InterruptedException {
         int inSyncMin = Math.min(2, shape.replicas());
-        Files.write(
-                settingsFile(id),
-                List.of(
-                        "process.roles=broker,controller",
-                        "node.id=" + id,
-                        "controller.quorum.voters=" + voters(),
-                        "controller.listener.names=CONTROLLER",
-                        "listeners=PLAINTEXT://" + bound("kafka", id) + ",CONTROLLER://" + bound("raft", id),
-                        "advertised.listeners=PLAINTEXT://" + advertised("kafka", id),
-                        "log.dirs=" + directory.resolve("log-" + id),
-                        "offsets.topic.replication.factor=" + shape.replicas(),
-                        "transaction.state.log.replication.factor=" + shape.replicas(),
-                        "transaction.state.log.min.isr=" + inSyncMin,
-                        "share.coordinator.state.topic.replication.factor=" + shape.replicas(),
-                        "share.coordinator.state.topic.min.isr=" + inSyncMin,
-                        // The kernel would write a deleted topic to the disk while the next system is measured.
-                        "log.segment.delete.delay.ms=100",
-                        "log.initial.task.delay.ms=1000"));
+        String protocol = hasTls() ? "SSL" : "PLAINTEXT";
+        List<String> lines = new ArrayList<>(List.of(
+                "process.roles=broker,controller",
+                "node.id=" + id,
+                "controller.quorum.voters=" + voters(),
+                "controller.listener.names=CONTROLLER",
+                "listener.security.protocol.map=%1$s:%1$s,CONTROLLER:%1$s".formatted(protocol),
+                "inter.broker.listener.name=" + protocol,
+                "listeners=" + protocol + "://" + bound("kafka", id) + ",CONTROLLER://" + bound("raft", id),
+                "advertised.listeners=" + protocol + "://" + advertised("kafka", id),
+                "log.dirs=" + directory.resolve("log-" + id),
+                "offsets.topic.replication.factor=" + shape.replicas(),
+                "transaction.state.log.replication.factor=" + shape.replicas(),
+                "transaction.state.log.min.isr=" + inSyncMin,
+                "share.coordinator.state.topic.replication.factor=" + shape.replicas(),
+                "share.coordinator.state.topic.min.isr=" + inSyncMin,
+                // The kernel would write a deleted topic to the disk while the next system is measured.
+                "log.segment.delete.delay.ms=100",
+                "log.initial.task.delay.ms=1000"));
+        if (hasTls()) {
+            lines.addAll(writeKeyStore(certificateFiles(id)));
+        }
+        Files.write(settingsFile(id), lines);
         workbench.run(java(
                         "-XX:TieredStopAtLevel=1",
                         "kafka.tools.StorageTool",
@@ -51,6 +58,24 @@ public final class KafkaBenchCluster extends BenchCluster {
                         "-c",
                         settingsFile(id).toString())
                 .toArray(String[]::new));
+    }
+
+    /** Joins a broker's key and certificate in one file, as Kafka needs them, and returns the settings for TLS. */
+    private static List<String> writeKeyStore(Path files) throws IOException {
+        Path keyStore = files.resolve("keystore.pem");
+        Files.writeString(
+                keyStore, Files.readString(files.resolve("tls.key")) + Files.readString(files.resolve("tls.crt")));
+        return List.of(
+                "ssl.keystore.type=PEM",
+                "ssl.keystore.location=" + keyStore,
+                "ssl.truststore.type=PEM",
+                "ssl.truststore.location=" + files.resolve("ca.crt"),
+                "ssl.client.auth=required");
+    }
+
+    @Override
+    public Map<String, String> flushModeSettings(String mode) {
+        return Map.of();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lograft.bench.cluster;
 
+import io.lograft.client.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -14,8 +16,17 @@ import java.util.stream.Stream;
  * the environment.
  */
 public final class LograftBenchCluster extends BenchCluster {
+    private final String launcher;
+
+    /** Creates a cluster of this checkout's brokers. */
     public LograftBenchCluster(BenchEnvironment workbench, BenchClusterSpec shape) throws IOException {
+        this(workbench, shape, ".");
+    }
+
+    /** Creates a cluster of the brokers of a built checkout, which may have another version. */
+    public LograftBenchCluster(BenchEnvironment workbench, BenchClusterSpec shape, String checkout) throws IOException {
         super(workbench, shape, "lograft");
+        launcher = workbench.source(checkout + "/bin/lograft");
     }
 
     @Override
@@ -29,23 +40,30 @@ public final class LograftBenchCluster extends BenchCluster {
                 "metadata.voters=" + voters(),
                 "metadata.dir=" + directory.resolve("metadata-" + id),
                 "log.dirs=" + directory.resolve("log-" + id)));
+        if (hasTls()) {
+            lines.add("security.dir=" + certificateFiles(id));
+        }
         shape.settings().forEach((name, value) -> lines.add(name + "=" + value));
         Files.write(settingsFile(id), lines);
     }
 
     @Override
     List<String> command(int id) {
-        return List.of(
-                workbench.source("bin/lograft"),
-                "broker",
-                "start",
-                "-c",
-                settingsFile(id).toString());
+        return List.of(launcher, "broker", "start", "-c", settingsFile(id).toString());
     }
 
     @Override
     String voterAddress(int id) throws IOException {
         return bound("raft", id) + "/" + port("grpc", id);
+    }
+
+    @Override
+    public Map<String, String> flushModeSettings(String mode) {
+        return Map.of("flush.mode", mode);
+    }
+
+    public Credentials credentials() {
+        return hasTls() ? Credentials.of(adminFiles()) : Credentials.none();
     }
 
     public String grpcAddresses() throws IOException {

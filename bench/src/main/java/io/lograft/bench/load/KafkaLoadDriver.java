@@ -21,10 +21,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Drives benchmark load through Kafka's Java client, against Kafka or Lograft brokers. */
 public final class KafkaLoadDriver implements BenchClientAdapter {
-    private final String addresses;
+    private final Map<String, Object> connection;
 
-    public KafkaLoadDriver(String addresses) {
-        this.addresses = addresses;
+    /** Creates a driver whose clients all get these settings, which include {@code bootstrap.servers}. */
+    public KafkaLoadDriver(Map<String, Object> connection) {
+        this.connection = connection;
     }
 
     @Override
@@ -111,7 +112,7 @@ public final class KafkaLoadDriver implements BenchClientAdapter {
 
     private Map<String, Object> with(Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
-        all.put("bootstrap.servers", addresses);
+        all.putAll(connection);
         return all;
     }
 

@@ -1,7 +1,9 @@
 package io.lograft.bench.load;
 
 import io.lograft.client.ConsumerOptions;
+import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
@@ -28,11 +30,13 @@ public final class SdkLoadDriver implements BenchClientAdapter {
             ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build();
 
     private final String addresses;
+    private final Credentials credentials;
     private final Lograft cluster;
     private final Queue<Lograft> connections = new ConcurrentLinkedQueue<>();
 
-    public SdkLoadDriver(String addresses) {
+    public SdkLoadDriver(String addresses, Credentials credentials) {
         this.addresses = addresses;
+        this.credentials = credentials;
         cluster = connect();
     }
 
@@ -42,7 +46,7 @@ public final class SdkLoadDriver implements BenchClientAdapter {
 
     /** Each reader has its own connections, as separate applications would. */
     private Lograft connect() {
-        Lograft connection = Lograft.connect(addresses);
+        Lograft connection = Lograft.connect(LograftOptions.of(addresses), credentials);
         connections.add(connection);
         return connection;
     }

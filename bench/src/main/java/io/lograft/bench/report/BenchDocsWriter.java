@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
- * Writes the default benchmark's result tables into the manual and the README, between their markers, and draws the
+ * Writes the benchmark's result tables into the manual and the README, between their markers, and draws the
  * plots.
  */
 public final class BenchDocsWriter {
@@ -15,7 +14,19 @@ public final class BenchDocsWriter {
     public static final String RESULTS = "bench/results.tsv";
 
     /** Each table has the cases whose names begin with the name of its marker. */
-    private static final List<String> TABLES = List.of("write", "read", "rate", "keyed", "cloud", "kill", "slow");
+    private static final List<String> TABLES = List.of(
+            "write",
+            "read",
+            "rate",
+            "keyed",
+            "cloud",
+            "kill",
+            "slow",
+            "stalling",
+            "one writer",
+            "TLS",
+            "first minute",
+            "memory");
 
     private BenchDocsWriter() {}
 
@@ -35,16 +46,30 @@ public final class BenchDocsWriter {
     }
 
     static String manual(String page, BenchResults results) {
-        String note = results.samples().stream()
-                .filter(sample -> sample.caseName().equals(BenchSample.NOTE))
-                .map(sample -> sample.figure() + "\n")
-                .collect(Collectors.joining());
-        String text = replace(page, "run", note);
+        String text = replace(page, "run", runs(results));
         for (String name : TABLES) {
             String plot = name.equals("rate") ? "![Latency against rate](benchmarks-latency.svg)\n\n" : "";
-            text = replace(text, name, plot + BenchTableFormatter.table(results, results.cases(name)));
+            List<String> cases = results.cases(name);
+            text = replace(
+                    text,
+                    name,
+                    cases.isEmpty()
+                            ? "No run has measured this yet.\n"
+                            : plot + BenchTableFormatter.table(results, cases));
         }
         return text;
+    }
+
+    /** Describes the oldest run, and then each later one with the cases that are from it. */
+    private static String runs(BenchResults results) {
+        StringBuilder text = new StringBuilder();
+        for (BenchSample note :
+                results.samples().stream().filter(BenchSample::isNote).toList()) {
+            text.append(text.isEmpty() ? "" : "\nThese cases are from a later run: " + note.system() + ".\n")
+                    .append(note.figure())
+                    .append('\n');
+        }
+        return text.toString();
     }
 
     static String readme(String page, BenchResults results) {

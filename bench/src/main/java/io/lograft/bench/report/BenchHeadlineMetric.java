@@ -21,16 +21,22 @@ record BenchHeadlineMetric(String text, String caseName, String figure) {
             new BenchHeadlineMetric("p50 in a simulated cloud", "cloud 1,000/s, 100 partitions", BenchSample.P50),
             new BenchHeadlineMetric("p99 in a simulated cloud", "cloud 1,000/s, 100 partitions", BenchSample.P99),
             new BenchHeadlineMetric("the pause after a leader is killed", "kill-leader", BenchSample.LONGEST_WRITE),
-            new BenchHeadlineMetric("p99 just after one disk turns slow", "slow disk", BenchSample.P99));
+            new BenchHeadlineMetric("p99 just after one disk turns slow", "slow disk", BenchSample.P99),
+            new BenchHeadlineMetric("p99 with that disk and flush.mode=quorum", "slow disk, quorum", BenchSample.P99),
+            new BenchHeadlineMetric(
+                    "three groups at the tail with TLS", "TLS, one writer and three groups", BenchSample.RATE));
 
     /** On a shared machine, medians within a fifth of each other do not tell the systems apart. */
     private static final double LEAD_MIN = 1.2;
 
+    private static final int ROUNDS_MIN = 3;
+
     private enum Outcome {
         LOGRAFT("Lograft is ahead"),
-        LEVEL("The two are within a fifth"),
+        LEVEL("Neither is clearly ahead"),
         KAFKA("Kafka is ahead"),
-        UNKNOWN("Not compared");
+        COLD("Not compared, for lack of three warm rounds"),
+        UNKNOWN("Not measured");
 
         private final String words;
 
@@ -41,7 +47,9 @@ record BenchHeadlineMetric(String text, String caseName, String figure) {
 
     /** A Markdown list that says which system is ahead in which headline, when both have Kafka's client. */
     static String summary(BenchResults results) {
-        StringBuilder list = new StringBuilder("With Kafka's client on both systems:\n\n");
+        StringBuilder list =
+                new StringBuilder("Both systems have Kafka's client here. One is ahead only if all rounds were warm,"
+                        + " its worst round beat the other's best, and the medians differ by a fifth.\n\n");
         for (Outcome outcome : Outcome.values()) {
             String texts = ALL.stream()
                     .filter(each -> each.outcome(results) == outcome)
@@ -59,15 +67,24 @@ record BenchHeadlineMetric(String text, String caseName, String figure) {
         Optional<BenchMedianMinMax> lograft = results.of(caseName, BenchSample.KAFKA_CLIENT, figure);
         boolean isKafkaBehind = results.isBehind(caseName, BenchSample.KAFKA);
         boolean isLograftBehind = results.isBehind(caseName, BenchSample.KAFKA_CLIENT);
-        if (kafka.isEmpty() || lograft.isEmpty() || (isKafkaBehind && isLograftBehind)) {
+        if (kafka.isEmpty() || lograft.isEmpty()) {
             return Outcome.UNKNOWN;
         }
-        if (isKafkaBehind || isLograftBehind) {
-            return isKafkaBehind ? Outcome.LOGRAFT : Outcome.KAFKA;
+        if (!results.wasWarm(caseName, BenchSample.KAFKA)
+                || !results.wasWarm(caseName, BenchSample.KAFKA_CLIENT)
+                || Math.min(kafka.get().rounds(), lograft.get().rounds()) < ROUNDS_MIN) {
+            return Outcome.COLD;
+        }
+        if (kafka.get().overlaps(lograft.get())) {
+            return Outcome.LEVEL;
         }
         double ratio = lograft.get().median() / kafka.get().median();
         double lead = BenchSample.isRate(figure) ? ratio : 1 / ratio;
-        return lead >= LEAD_MIN ? Outcome.LOGRAFT : lead <= 1 / LEAD_MIN ? Outcome.KAFKA : Outcome.LEVEL;
+        // The figure of a system that did not keep up describes only the records that it delivered.
+        if (lead >= LEAD_MIN && !isLograftBehind) {
+            return Outcome.LOGRAFT;
+        }
+        return lead <= 1 / LEAD_MIN && !isKafkaBehind ? Outcome.KAFKA : Outcome.LEVEL;
     }
 
     String title() {

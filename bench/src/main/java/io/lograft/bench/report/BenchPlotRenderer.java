@@ -29,7 +29,9 @@ final class BenchPlotRenderer {
 
     /** A group of bars for each headline, with its own scale. A line goes from the minimum to the maximum. */
     static String headlines(BenchResults results) {
-        List<BenchHeadlineMetric> headlines = BenchHeadlineMetric.ALL;
+        List<BenchHeadlineMetric> headlines = BenchHeadlineMetric.ALL.stream()
+                .filter(each -> results.cases("").contains(each.caseName()))
+                .toList();
         BenchPlotRenderer plot = new BenchPlotRenderer(
                 "Lograft beside Kafka (less is better, unless it says otherwise)",
                 68 + GROUP_HEIGHT * Math.ceilDiv(headlines.size(), 2));

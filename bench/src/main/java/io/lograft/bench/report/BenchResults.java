@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Queries and aggregates the samples of a benchmark run. Cases and metrics keep the order in which they were measured.
@@ -14,6 +15,10 @@ public record BenchResults(List<BenchSample> samples) {
     /** A JVM counts as warm if its compilers take less than this share of the CPU time. */
     public static final double QUIET_SHARE = 0.05;
 
+    /** A round is cold if the compilers took this share or more. */
+    private static final double COLD_SHARE = 2 * QUIET_SHARE;
+
+    private static final String CASE_SEPARATOR = "; ";
     private static final Set<String> MARKS = Set.of(BenchSample.BEHIND, BenchSample.COMPILING, BenchSample.FAILED);
 
     /** Returns the names of the cases with this prefix. */
@@ -40,11 +45,40 @@ public record BenchResults(List<BenchSample> samples) {
                 .isPresent();
     }
 
-    /** Merges in later samples. A case that was measured again keeps its position, with only its later results. */
+    /**
+     * Merges in later samples. A case that was measured again keeps its position, with only its later results. The note
+     * of a run stays as long as one of its cases does.
+     */
     public List<BenchSample> updatedBy(List<BenchSample> later) {
+        BenchResults laterResults = new BenchResults(later);
         Map<String, List<BenchSample>> byCase = byCase(samples);
         byCase.putAll(byCase(later));
-        return byCase.values().stream().flatMap(List::stream).toList();
+        byCase.remove(BenchSample.NOTE);
+        Stream<BenchSample> notes =
+                Stream.concat(notesExcept(laterResults.cases("")), laterResults.notesExcept(List.of()));
+        return Stream.concat(notes, byCase.values().stream().flatMap(List::stream))
+                .toList();
+    }
+
+    /** Returns the notes that still describe a case, each with the list of those cases. */
+    private Stream<BenchSample> notesExcept(List<String> replacedCases) {
+        return samples.stream()
+                .filter(BenchSample::isNote)
+                .map(note -> {
+                    List<String> listed = List.of(note.system().split(CASE_SEPARATOR, -1));
+                    String kept = cases("").stream()
+                            .filter(name -> note.system().isEmpty() || listed.contains(name))
+                            .filter(name -> !replacedCases.contains(name))
+                            .collect(Collectors.joining(CASE_SEPARATOR));
+                    return new BenchSample(BenchSample.NOTE, kept, 0, note.figure(), 0);
+                })
+                .filter(note -> !note.system().isEmpty());
+    }
+
+    public BenchResults without(List<String> caseNames) {
+        return new BenchResults(samples.stream()
+                .filter(sample -> !caseNames.contains(sample.caseName()))
+                .toList());
     }
 
     private static Map<String, List<BenchSample>> byCase(List<BenchSample> samples) {
@@ -52,10 +86,27 @@ public record BenchResults(List<BenchSample> samples) {
                 .collect(Collectors.groupingBy(BenchSample::caseName, LinkedHashMap::new, Collectors.toList()));
     }
 
+    /** Whether any round was cold. */
     boolean wasCompiling(String caseName, String system) {
         return of(caseName, system, BenchSample.COMPILING)
-                .filter(range -> range.median() >= 2 * QUIET_SHARE)
+                .filter(range -> range.max() >= COLD_SHARE)
                 .isPresent();
+    }
+
+    /** Whether the compilers were watched in this case, and no round was cold. */
+    boolean wasWarm(String caseName, String system) {
+        return of(caseName, system, BenchSample.COMPILING).isPresent() && !wasCompiling(caseName, system);
+    }
+
+    /** Returns the ratios of a system's figure to Kafka's, each of one round in which both were measured. */
+    Optional<BenchMedianMinMax> ratiosToKafka(String caseName, String system, String figure) {
+        Map<Integer, Double> kafka = samplesOf(caseName, BenchSample.KAFKA, figure)
+                .filter(sample -> sample.value() > 0)
+                .collect(Collectors.toMap(BenchSample::round, BenchSample::value));
+        return BenchMedianMinMax.of(samplesOf(caseName, system, figure)
+                .filter(sample -> kafka.containsKey(sample.round()))
+                .mapToDouble(sample -> sample.value() / kafka.get(sample.round()))
+                .toArray());
     }
 
     boolean hasFailed(String caseName, String system) {
@@ -72,11 +123,15 @@ public record BenchResults(List<BenchSample> samples) {
     }
 
     Optional<BenchMedianMinMax> of(String caseName, String system, String figure) {
-        return BenchMedianMinMax.of(samples.stream()
-                .filter(sample -> sample.caseName().equals(caseName)
-                        && sample.system().equals(system)
-                        && sample.figure().equals(figure))
+        return BenchMedianMinMax.of(samplesOf(caseName, system, figure)
                 .mapToDouble(BenchSample::value)
                 .toArray());
+    }
+
+    private Stream<BenchSample> samplesOf(String caseName, String system, String figure) {
+        return samples.stream()
+                .filter(sample -> sample.caseName().equals(caseName)
+                        && sample.system().equals(system)
+                        && sample.figure().equals(figure));
     }
 }

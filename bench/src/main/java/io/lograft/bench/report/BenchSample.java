@@ -15,6 +15,7 @@ public record BenchSample(String caseName, String system, int round, String figu
     public static final String P99 = "p99, ms";
     public static final String LONGEST = "longest time until a record is read, ms";
     public static final String LONGEST_WRITE = "longest time until a write is acknowledged, ms";
+    public static final String MEMORY_AT_REST = "a broker's resident memory after a rest, MiB";
 
     /** It is 1 in a round in which the system did not keep up with the rate, and otherwise 0. */
     public static final String BEHIND = "behind";
@@ -27,9 +28,13 @@ public record BenchSample(String caseName, String system, int round, String figu
 
     static final String NOTE = "note";
 
-    /** A sentence about the whole run. */
+    /** A sentence about the whole run. Once runs are merged, its field {@code system} lists the cases of its run. */
     public static BenchSample note(String text) {
         return new BenchSample(NOTE, "", 0, text, 0);
+    }
+
+    boolean isNote() {
+        return caseName.equals(NOTE);
     }
 
     /** More is better for a rate, and less for every other figure. */

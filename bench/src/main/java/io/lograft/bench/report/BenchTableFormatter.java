@@ -91,7 +91,7 @@ public final class BenchTableFormatter {
         return SYSTEMS.stream().flatMap(system -> results.of(caseName, system, figure).stream());
     }
 
-    private static String row(List<String> cells) {
+    static String row(List<String> cells) {
         return "| " + String.join(" | ", cells) + " |\n";
     }
 
@@ -99,7 +99,8 @@ public final class BenchTableFormatter {
     static String legend(String text) {
         String legend = Stream.of(
                         BEHIND + " The system could not keep up with the rate.",
-                        COMPILING + " The JIT compilers still took a tenth of the CPU time or more.",
+                        COMPILING
+                                + " The JIT compilers still took a tenth of the CPU time or more, in at least one round.",
                         FAILED + " A round failed, or the run had no time left for it.")
                 .filter(line -> text.contains(line.substring(0, 1)))
                 .collect(Collectors.joining(" "));

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * One benchmark scenario. It is measured in several rounds, on each of the compared systems in turn.
  *
- * @param seconds this case's share of the default run's time budget
+ * @param seconds this case's share of the run's time budget, in the subjects that have one
  * @param after the earlier cases whose load a system must have sustained to take part in this case
  */
 public record BenchCase(
@@ -42,6 +42,11 @@ public record BenchCase(
 
     public BenchCase withoutWarmUp() {
         return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.NEVER, steps));
+    }
+
+    /** Warms up with another load than the case's own. */
+    public BenchCase warmedBy(Steps load) {
+        return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.ALWAYS, load));
     }
 
     public BenchCase warmedIfCold() {

@@ -2,6 +2,7 @@ package io.lograft.bench.run;
 
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.BenchProfiler;
 import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.report.BenchMedianMinMax;
 import io.lograft.bench.report.BenchResultFile;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -27,14 +29,15 @@ import java.util.stream.Collectors;
  * own case.
  */
 public final class BenchCaseRunner {
-    /** The default run begins no trial after this time. */
-    private static final double BUDGET_SECONDS = 28 * 60;
+    /** A run with a time budget begins no trial when it is so far beyond the end of its plan. */
+    private static final double OVERRUN_SECONDS_MAX = 180;
 
-    /** How far the default run may fall behind its plan before cases lose warm-up time, and again before they lose rounds. */
+    /** How far such a run may fall behind its plan before cases lose warm-up time, and again before they lose rounds. */
     private static final double GRACE_SECONDS = 65;
 
+    private static final String WARM_UP = "warm-up";
     private static final double CLUSTER_START_SECONDS = 25;
-    private static final Duration BUDGETED_TRIAL_MAX = Duration.ofSeconds(110);
+    private static final Duration BUDGETED_TRIAL_MAX = Duration.ofMinutes(3);
     private static final Duration TRIAL_MAX = Duration.ofMinutes(30);
 
     private final BenchEnvironment workbench;
@@ -43,6 +46,8 @@ public final class BenchCaseRunner {
     private final long startNs = System.nanoTime();
     private RunningBenchClusters clusters;
     private boolean hasBudget;
+    private double budgetSeconds;
+    private Optional<BenchProfiler> profiler = Optional.empty();
 
     public BenchCaseRunner(BenchEnvironment workbench, BenchOptions options, BenchResultFile results) {
         this.workbench = workbench;
@@ -53,11 +58,15 @@ public final class BenchCaseRunner {
     /** Runs the cases. With a time budget, each keeps to its share, and leaves unused time to the next. */
     public void run(List<BenchCase> cases, boolean withBudget) throws IOException, InterruptedException {
         hasBudget = withBudget;
+        budgetSeconds = plannedSeconds(cases) + OVERRUN_SECONDS_MAX;
+        if (options.has("PROFILE")) {
+            profiler = Optional.of(new BenchProfiler(workbench));
+        }
         double planned = 0;
         for (BenchCase next : cases) {
             if (clusters == null || !clusters.shape().equals(next.shape())) {
                 closeClusters();
-                clusters = new RunningBenchClusters(workbench, next.shape());
+                clusters = new RunningBenchClusters(workbench, options, next.shape());
                 planned += CLUSTER_START_SECONDS;
             }
             planned += next.seconds();
@@ -65,6 +74,17 @@ public final class BenchCaseRunner {
             deleteTopics();
         }
         closeClusters();
+    }
+
+    /** Returns the time that a run with a budget plans for these cases, and for starting their clusters. */
+    static double plannedSeconds(List<BenchCase> cases) {
+        double seconds = 0;
+        for (int i = 0; i < cases.size(); i++) {
+            boolean startsCluster =
+                    i == 0 || !cases.get(i).shape().equals(cases.get(i - 1).shape());
+            seconds += cases.get(i).seconds() + (startsCluster ? CLUSTER_START_SECONDS : 0);
+        }
+        return seconds;
     }
 
     private void run(BenchCase current, double deadline) throws IOException, InterruptedException {
@@ -110,7 +130,7 @@ public final class BenchCaseRunner {
                 return;
             }
             double began = now();
-            Map<String, Double> figures = attempt(current, current.warmUp().steps(), coldest, "warm-up");
+            Map<String, Double> figures = attempt(current, current.warmUp().steps(), coldest, WARM_UP);
             seconds.add(now() - began);
             compiling.put(coldest, figures.getOrDefault(BenchSample.COMPILING, 0.0));
             if (figures.containsKey(BenchSample.FAILED)) {
@@ -133,11 +153,14 @@ public final class BenchCaseRunner {
             throws IOException, InterruptedException {
         String label =
                 String.format(Locale.ROOT, "%4.0f s  %s; %s; %s: ", now(), current.name(), contender.title, round);
-        if (hasBudget && now() > BUDGET_SECONDS) {
+        if (hasBudget && now() > budgetSeconds) {
             System.err.println(label + "the run has no time left");
             return Map.of(BenchSample.FAILED, 1.0);
         }
-        BenchTrial trial = new BenchTrial(workbench, options, clusters, contender);
+        Optional<BenchTrial.Profile> profile = profiler.filter(any -> !round.equals(WARM_UP))
+                .map(sampler ->
+                        new BenchTrial.Profile(sampler, current.name() + "; " + contender.shortName + "; " + round));
+        BenchTrial trial = new BenchTrial(workbench, options, clusters, contender, profile);
         boolean hasSucceeded = completes(label, () -> {
             steps.run(trial);
             trial.end();

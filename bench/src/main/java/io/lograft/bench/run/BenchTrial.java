@@ -3,6 +3,7 @@ package io.lograft.bench.run;
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.BenchProcessUsage;
+import io.lograft.bench.cluster.BenchProfiler;
 import io.lograft.bench.cluster.BenchTopicAdmin;
 import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.load.BenchClientAdapter;
@@ -13,13 +14,16 @@ import io.lograft.bench.report.BenchSample;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -37,6 +41,7 @@ public final class BenchTrial {
     private final BenchOptions options;
     private final RunningBenchClusters clusters;
     private final BenchmarkedSystem contender;
+    private final Optional<Profile> profile;
     private final Map<String, Double> figures = new LinkedHashMap<>();
     private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
     private final Set<String> ownTopics = new HashSet<>();
@@ -52,11 +57,16 @@ public final class BenchTrial {
         void fill(String topic) throws Exception;
     }
 
+    /** The profiler that samples one broker during the measured work, and the title of its files. */
+    record Profile(BenchProfiler profiler, String title) {}
+
     BenchTrial(
             BenchEnvironment workbench,
             BenchOptions options,
             RunningBenchClusters clusters,
-            BenchmarkedSystem contender) {
+            BenchmarkedSystem contender,
+            Optional<Profile> profile) {
+        this.profile = profile;
         this.workbench = workbench;
         this.options = options;
         this.clusters = clusters;
@@ -92,17 +102,19 @@ public final class BenchTrial {
 
     public BenchClientAdapter driver() throws Exception {
         if (driver == null) {
-            driver = closeAtEnd(
-                    contender == BenchmarkedSystem.SDK
-                            ? new SdkLoadDriver(lograft().grpcAddresses())
-                            : kafkaClient());
+            driver = closeAtEnd(contender == BenchmarkedSystem.SDK ? sdk() : kafkaClient());
         }
         return driver;
     }
 
     /** Returns a driver for Kafka's client, whichever client is being measured. */
     public KafkaLoadDriver kafkaClient() throws Exception {
-        return new KafkaLoadDriver(brokers().kafkaAddresses());
+        return new KafkaLoadDriver(brokers().kafkaClientSettings());
+    }
+
+    /** Returns a new driver for Lograft's SDK, which the caller closes. */
+    public SdkLoadDriver sdk() throws Exception {
+        return new SdkLoadDriver(lograft().grpcAddresses(), lograft().credentials());
     }
 
     /** Closes the resource at the end of the trial. */
@@ -154,6 +166,9 @@ public final class BenchTrial {
     public void meter(Work work) throws Exception {
         List<Long> pids = brokers().pids();
         List<Long> self = List.of(ProcessHandle.current().pid());
+        if (profile.isPresent()) {
+            profile.get().profiler().start(pids.getLast());
+        }
         BenchProcessUsage brokersBefore = BenchProcessUsage.of(pids);
         BenchProcessUsage clientBefore = BenchProcessUsage.of(self);
         long startNs = System.nanoTime();
@@ -164,8 +179,31 @@ public final class BenchTrial {
         figure(BenchSample.RATE, records / ms);
         figure(BenchSample.BROKER_CPU, brokers.workMicros() / records);
         figure(BenchSample.CLIENT_CPU, client.workMicros() / records);
-        double compilers = (double) (brokers.compilerMicros() + client.compilerMicros());
-        figure(BenchSample.COMPILING, compilers / Math.max(1, compilers + brokers.workMicros() + client.workMicros()));
+        figure(BenchSample.COMPILING, brokers.plus(client).compilingShare());
+        if (profile.isPresent()) {
+            profile.get().profiler().stop(pids.getLast(), profile.get().title());
+        }
+    }
+
+    /** Notes how warm the client and the brokers are during a phase. A broker that ends in the phase does not count. */
+    public <T> T watchCompilers(Callable<T> phase) throws Exception {
+        Map<Long, BenchProcessUsage> before = usageByProcess();
+        T result = phase.call();
+        BenchProcessUsage all = usageByProcess().entrySet().stream()
+                .map(now -> now.getValue().since(before.getOrDefault(now.getKey(), BenchProcessUsage.NONE)))
+                .reduce(BenchProcessUsage.NONE, BenchProcessUsage::plus);
+        figure(BenchSample.COMPILING, all.compilingShare());
+        return result;
+    }
+
+    private Map<Long, BenchProcessUsage> usageByProcess() throws Exception {
+        List<Long> pids = new ArrayList<>(brokers().pids());
+        pids.add(ProcessHandle.current().pid());
+        Map<Long, BenchProcessUsage> usage = new HashMap<>();
+        for (long pid : pids) {
+            usage.put(pid, BenchProcessUsage.of(List.of(pid)));
+        }
+        return usage;
     }
 
     /** Leaves out figures of {@link #meter} that mean nothing in this case. */

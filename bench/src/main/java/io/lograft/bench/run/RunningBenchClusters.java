@@ -15,11 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Holds the benchmark's Kafka and Lograft clusters for one {@code BenchClusterSpec}. Each starts on first use. */
 final class RunningBenchClusters implements Closeable {
     private final BenchEnvironment workbench;
+    private final BenchOptions options;
     private final BenchClusterSpec shape;
     private final Map<BenchmarkedSystem, BenchCluster> running = new ConcurrentHashMap<>();
     private final Set<BenchmarkedSystem> warm = ConcurrentHashMap.newKeySet();
 
-    RunningBenchClusters(BenchEnvironment workbench, BenchClusterSpec shape) {
+    RunningBenchClusters(BenchEnvironment workbench, BenchOptions options, BenchClusterSpec shape) {
+        this.options = options;
         this.workbench = workbench;
         this.shape = shape;
     }
@@ -31,13 +33,20 @@ final class RunningBenchClusters implements Closeable {
     BenchCluster of(BenchmarkedSystem contender) throws Exception {
         BenchCluster brokers = running.get(owner(contender));
         if (brokers == null) {
-            brokers = contender == BenchmarkedSystem.KAFKA
-                    ? new KafkaBenchCluster(workbench, shape)
-                    : new LograftBenchCluster(workbench, shape);
+            brokers = create(contender);
             running.put(owner(contender), brokers);
             brokers.start();
         }
         return brokers;
+    }
+
+    private BenchCluster create(BenchmarkedSystem contender) throws IOException, InterruptedException {
+        if (contender != BenchmarkedSystem.KAFKA) {
+            return new LograftBenchCluster(workbench, shape, options.text("CANDIDATE", "."));
+        }
+        return options.has("BASELINE")
+                ? new LograftBenchCluster(workbench, shape, options.text("BASELINE", ""))
+                : new KafkaBenchCluster(workbench, shape);
     }
 
     List<BenchCluster> running() {

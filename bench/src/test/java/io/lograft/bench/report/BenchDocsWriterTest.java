@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BenchDocsWriterTest {
@@ -29,5 +30,37 @@ final class BenchDocsWriterTest {
         assertThat(BenchDocsWriter.readme(Files.readString(Path.of("../README.md")), results))
                 .containsOnlyOnce("benchmarks.svg")
                 .doesNotContain("123,456");
+    }
+
+    /** If this fails, run {@code bench/run report}. */
+    @Test
+    void thePublishedFiguresAreThoseOfTheStoredResults() throws IOException {
+        BenchResults stored = new BenchResults(new BenchResultFile(Path.of("..", BenchDocsWriter.RESULTS)).read());
+        Path manual = Path.of("../docs/reference/benchmarks.md");
+        Path readme = Path.of("../README.md");
+
+        assertThat(Files.readString(manual)).isEqualTo(BenchDocsWriter.manual(Files.readString(manual), stored));
+        assertThat(Files.readString(readme)).isEqualTo(BenchDocsWriter.readme(Files.readString(readme), stored));
+        assertThat(Files.readString(manual.resolveSibling("benchmarks.svg")))
+                .isEqualTo(BenchPlotRenderer.headlines(stored));
+        assertThat(Files.readString(manual.resolveSibling("benchmarks-latency.svg")))
+                .isEqualTo(BenchPlotRenderer.latencies(stored, stored.cases("rate")));
+    }
+
+    @Test
+    void theManualSaysWhichRunEachCaseIsFrom() throws IOException {
+        BenchResults results = new BenchResults(run("Monday.", "write a", "write b"));
+        results = new BenchResults(results.updatedBy(run("Tuesday.", "write b")));
+        results = new BenchResults(results.updatedBy(run("Friday.", "write b", "write c")));
+
+        assertThat(BenchDocsWriter.manual(Files.readString(Path.of("../docs/reference/benchmarks.md")), results))
+                .contains("Monday.\n\nThese cases are from a later run: write b; write c.\nFriday.\n")
+                .doesNotContain("Tuesday.");
+    }
+
+    private static List<BenchSample> run(String note, String... cases) {
+        Stream<BenchSample> samples =
+                Stream.of(cases).map(name -> new BenchSample(name, BenchSample.SDK, 1, BenchSample.P50, 1));
+        return Stream.concat(Stream.of(BenchSample.note(note)), samples).toList();
     }
 }

@@ -30,6 +30,13 @@ final class BenchOptionsTest {
     }
 
     @Test
+    void theAimsArePlannedForLessThan19Minutes() {
+        List<BenchCase> aims = new BenchCaseCatalog(new BenchOptions(Map.of())).of(BenchCaseCatalog.AIMS);
+
+        assertThat(BenchCaseRunner.plannedSeconds(aims)).isLessThan(19 * 60);
+    }
+
+    @Test
     void aSmokeRunDoesNotWriteTheManual() {
         assertThat(new BenchOptions(Map.of("RUNS", "5")).isFullRun()).isTrue();
         assertThat(new BenchOptions(Map.of("SCALE", "5")).isFullRun()).isFalse();
