@@ -22,6 +22,7 @@ import io.lograft.broker.app.member.BrokerStartWaitReporter;
 import io.lograft.broker.app.member.KnownVotersFile;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
+import io.lograft.broker.app.process.IdleMemoryReleaser;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.app.process.OsNetworkThreadInspector;
 import io.lograft.broker.app.process.ThreadPoolSizing;
@@ -165,6 +166,11 @@ public final class BrokerNode implements AutoCloseable {
             node.controller.startHealthChecks(node.member.vitals()::latest, node::healthSettings);
             new BrokerIsolationMonitor(node.member).start();
             new HeapBudgetUpdater(node.config, node::image).start(node.metadataLoop);
+            new IdleMemoryReleaser(
+                            node.metrics::trafficBytes,
+                            node.config.heap(),
+                            node.partitions.reader().buffers())
+                    .start(node.systemThreads.loop("idle-memory", Clock.SYSTEM));
             new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
             VoterPortChecker.checkRaftListener(node.config);
             node.kafka.reserve(

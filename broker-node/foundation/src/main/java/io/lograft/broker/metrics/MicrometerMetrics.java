@@ -103,6 +103,11 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         return new Commits(commitTime.count(), commitTime.totalTime(TimeUnit.MILLISECONDS));
     }
 
+    /** Returns the bytes of all records that this broker has appended, or has sent to consumers. */
+    public long trafficBytes() {
+        return (long) (producedBytes.count() + replicatedBytes.count() + fetchedBytes.count());
+    }
+
     /** Returns all metrics in the Prometheus text format. */
     public String scrape() {
         MetricFamily commits = new MetricFamily(Metric.COMMIT_HISTOGRAM);

@@ -42,7 +42,7 @@ public final class SegmentReadCache {
     private final Map<Object, NavigableMap<Long, CacheEntry>> ranges = new HashMap<>();
     /** The blocks that no loan holds, the least recently used one first. */
     private final SequencedSet<Block> idle = new LinkedHashSet<>();
-    /** The block that is being filled. Null before the first read. */
+    /** The block that is being filled. Null if there is none. */
     private Block open;
 
     private int blockCount;
@@ -66,7 +66,7 @@ public final class SegmentReadCache {
         int holdCount;
     }
 
-    /** Creates a cache that allocates its blocks on demand, and never frees them. */
+    /** Creates a cache that allocates its blocks on demand, and keeps them until {@link #dropUnusedBlocks}. */
     public SegmentReadCache(long bytesMax, LongSupplier clockMs) {
         this.blocksMax = bytesMax / BLOCK_BYTES;
         this.clockMs = clockMs;
@@ -101,6 +101,16 @@ public final class SegmentReadCache {
     /** The size of the blocks that loans hold. */
     public synchronized long lentBytes() {
         return (long) (blockCount - idle.size()) * BLOCK_BYTES;
+    }
+
+    /** Drops the blocks that no loan holds, with their ranges. The next garbage collection frees their memory. */
+    public synchronized void dropUnusedBlocks() {
+        idle.forEach(block -> block.contents.forEach(this::forget));
+        if (idle.contains(open)) {
+            open = null;
+        }
+        blockCount -= idle.size();
+        idle.clear();
     }
 
     /** Returns the entry that contains the offset, and holds its block. Returns null on a miss. */
