@@ -40,8 +40,7 @@ public final class TailReadingLoad {
     /** Writes until the count or the time is reached, and returns the count once each reader has all records. */
     public long run(long countMax, Duration timeMax) throws Exception {
         List<Callable<Void>> tasks = new ArrayList<>();
-        tasks.add(endingAllOnFailure(() ->
-                writtenCount = MaxThroughputLoad.write(writer, this::valueOnceReadersAreNear, countMax, timeMax)));
+        tasks.add(endingAllOnFailure(() -> write(countMax, timeMax)));
         for (int i = 0; i < readers.size(); i++) {
             BenchClientAdapter.Reader reader = readers.get(i);
             AtomicLong count = readCounts.get(i);
@@ -49,6 +48,12 @@ public final class TailReadingLoad {
         }
         MaxThroughputLoad.runInParallel(tasks);
         return writtenCount;
+    }
+
+    private void write(long countMax, Duration timeMax) throws Exception {
+        writtenCount = MaxThroughputLoad.write(writer, this::valueOnceReadersAreNear, countMax, timeMax) + 1;
+        // One more record wakes the readers that had all others before they could know the count.
+        writer.sendAndWait(BenchPayload.KIB.value(0));
     }
 
     private byte[] valueOnceReadersAreNear(long number) {
