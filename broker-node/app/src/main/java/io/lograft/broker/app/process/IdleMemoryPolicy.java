@@ -13,24 +13,11 @@ final class IdleMemoryPolicy {
     /** A smaller gain is not worth a collection. The start of a broker grows its heap by less. */
     static final long GROWTH_BYTES_MIN = 128L << 20;
 
-    /** How the JVM carries out a collection that the broker asks for. */
-    enum Collector {
-        /** All threads stop for a time that grows with the live objects. So there must be few, and hardly a client. */
-        STOP_THE_WORLD(256L << 10, 64L << 20),
+    /** The collection stops all threads, so there must be hardly any records in {@link #IDLE_MS}. */
+    static final long TRAFFIC_BYTES_MAX = 256L << 10;
 
-        /** The pauses are short whatever the heap holds, so light traffic may continue. */
-        CONCURRENT(20L << 20, Long.MAX_VALUE);
-
-        /** The bytes of records in {@link #IDLE_MS} up to which a broker counts as idle. */
-        final long trafficBytesMax;
-
-        final long clientBytesMax;
-
-        Collector(long trafficBytesMax, long clientBytesMax) {
-            this.trafficBytesMax = trafficBytesMax;
-            this.clientBytesMax = clientBytesMax;
-        }
-    }
+    /** The pause grows with the live objects, so there must be few. */
+    static final long CLIENT_BYTES_MAX = 64L << 20;
 
     /**
      * One reading of a broker.
@@ -41,29 +28,27 @@ final class IdleMemoryPolicy {
      */
     record Usage(long trafficBytes, long heldBytes, long clientBytes) {}
 
-    private final Collector collector;
     private long idleSinceMs;
     private long trafficBytesBeforeIdle;
 
     /** The least that the broker has held since its last release. */
     private long heldBytesMin;
 
-    IdleMemoryPolicy(Collector collector, long nowMs, Usage atStart) {
-        this.collector = collector;
+    IdleMemoryPolicy(long nowMs, Usage atStart) {
         released(nowMs, atStart);
     }
 
     /** Takes a reading, and returns whether to release memory now. The caller then reports {@link #released}. */
     boolean tick(long nowMs, Usage usage) {
         heldBytesMin = Math.min(heldBytesMin, usage.heldBytes());
-        if (usage.trafficBytes() - trafficBytesBeforeIdle > collector.trafficBytesMax) {
+        if (usage.trafficBytes() - trafficBytesBeforeIdle > TRAFFIC_BYTES_MAX) {
             beginIdleTime(nowMs, usage);
         }
         if (nowMs - idleSinceMs < IDLE_MS) {
             return false;
         }
         beginIdleTime(nowMs, usage);
-        return usage.heldBytes() - heldBytesMin >= GROWTH_BYTES_MIN && usage.clientBytes() <= collector.clientBytesMax;
+        return usage.heldBytes() - heldBytesMin >= GROWTH_BYTES_MIN && usage.clientBytes() <= CLIENT_BYTES_MAX;
     }
 
     /** Takes the reading after a release, from which the memory must grow before the next one. */

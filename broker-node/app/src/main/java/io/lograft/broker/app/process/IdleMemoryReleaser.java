@@ -3,7 +3,6 @@ package io.lograft.broker.app.process;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.read.FetchBufferPool;
-import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Returns the unused heap and the read cache to the operating system when {@link IdleMemoryPolicy} says so. The JVM's
  * options in bin/jvm-options make one collection enough, and trim the C library's arenas afterwards.
  *
- * <p>Owned by: a loop of its own, because the call of the collector blocks until a concurrent cycle has ended.
+ * <p>Owned by: a loop of its own, because the call blocks for a whole cycle of a concurrent collector such as ZGC.
  */
 public final class IdleMemoryReleaser {
     private static final Logger LOG = LoggerFactory.getLogger(IdleMemoryReleaser.class);
@@ -29,7 +28,7 @@ public final class IdleMemoryReleaser {
         this.trafficBytes = trafficBytes;
         this.heap = heap;
         this.readCache = readCache;
-        policy = new IdleMemoryPolicy(collectorOfThisProcess(), nowMs(), usage());
+        policy = new IdleMemoryPolicy(nowMs(), usage());
     }
 
     public void start(EventLoop loop) {
@@ -57,20 +56,6 @@ public final class IdleMemoryReleaser {
                 trafficBytes.getAsLong(),
                 Runtime.getRuntime().totalMemory() + readCache.allocatedBytes(),
                 heap.categories().stream().mapToLong(heap::usedBytes).sum());
-    }
-
-    /** The serial and the parallel collector ignore the option, and without it G1 stops all threads too. */
-    private static IdleMemoryPolicy.Collector collectorOfThisProcess() {
-        boolean canRunConcurrently = ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .anyMatch(collector -> collector.getName().matches("(G1|ZGC|Shenandoah).*"));
-        boolean isToldTo = ManagementFactory.getRuntimeMXBean().getInputArguments().reversed().stream()
-                .filter(option -> option.endsWith("ExplicitGCInvokesConcurrent"))
-                .findFirst()
-                .filter(option -> option.startsWith("-XX:+"))
-                .isPresent();
-        return canRunConcurrently && isToldTo
-                ? IdleMemoryPolicy.Collector.CONCURRENT
-                : IdleMemoryPolicy.Collector.STOP_THE_WORLD;
     }
 
     private static long nowMs() {

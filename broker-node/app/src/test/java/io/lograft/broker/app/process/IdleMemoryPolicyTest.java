@@ -2,13 +2,10 @@ package io.lograft.broker.app.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.app.process.IdleMemoryPolicy.Collector;
 import io.lograft.broker.app.process.IdleMemoryPolicy.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 final class IdleMemoryPolicyTest {
     private static final long MIB = 1 << 20;
@@ -24,10 +21,9 @@ final class IdleMemoryPolicyTest {
     private long heldBytesAfterRelease = 150 * MIB;
     private long clientBytes;
 
-    @ParameterizedTest
-    @EnumSource
-    void memoryIsReleasedOnceAfterEachBurst(Collector collector) {
-        start(collector);
+    @Test
+    void memoryIsReleasedOnceAfterEachBurst() {
+        start();
         burst();
         run(600, PROBES);
         burst();
@@ -36,10 +32,9 @@ final class IdleMemoryPolicyTest {
         assertThat(releaseSeconds).containsExactly(60 + 20, 720 + 20);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void shortPausesBetweenBurstsReleaseNothing(Collector collector) {
-        start(collector);
+    @Test
+    void shortPausesBetweenBurstsReleaseNothing() {
+        start();
         for (int i = 0; i < 10; i++) {
             burst();
             run(19, 0);
@@ -50,7 +45,7 @@ final class IdleMemoryPolicyTest {
 
     @Test
     void lightTrafficIsNeverStopped() {
-        start(Collector.STOP_THE_WORLD);
+        start();
         burst();
         run(600, LIGHT);
 
@@ -59,7 +54,7 @@ final class IdleMemoryPolicyTest {
 
     @Test
     void aHeapWithMuchStateIsNotStoppedUntilTheStateHasGone() {
-        start(Collector.STOP_THE_WORLD);
+        start();
         clientBytes = 300 * MIB;
         burst();
         run(600, 0);
@@ -71,19 +66,9 @@ final class IdleMemoryPolicyTest {
     }
 
     @Test
-    void aConcurrentCollectorReleasesUnderLightTrafficAndWithMuchState() {
-        start(Collector.CONCURRENT);
-        clientBytes = 300 * MIB;
-        burst();
-        run(600, LIGHT);
-
-        assertThat(releaseSeconds).containsExactly(80);
-    }
-
-    @Test
     void aHeapOfFixedSizeIsNotCollected() {
         heldBytes = 1_000 * MIB;
-        start(Collector.STOP_THE_WORLD);
+        start();
         burst();
         run(600, 0);
 
@@ -93,7 +78,7 @@ final class IdleMemoryPolicyTest {
     @Test
     void aCollectionThatFreedNothingIsRepeatedOnlyAfterTheHeapHasShrunkAndGrown() {
         heldBytesAfterRelease = 1_000 * MIB;
-        start(Collector.STOP_THE_WORLD);
+        start();
         burst();
         run(600, 0);
         assertThat(releaseSeconds).hasSize(1);
@@ -105,8 +90,8 @@ final class IdleMemoryPolicyTest {
         assertThat(releaseSeconds).hasSize(2);
     }
 
-    private void start(Collector collector) {
-        policy = new IdleMemoryPolicy(collector, 0, usage());
+    private void start() {
+        policy = new IdleMemoryPolicy(0, usage());
     }
 
     private void burst() {
