@@ -135,7 +135,7 @@ public final class Queues {
         }
         DescribeQueueResponse created = find(queue.name());
         // A queue without topics is one whose creation broke off.
-        if (!existed || created.getTopicsCount() == 0) {
+        if (!existed || (created.getTopicsCount() == 0 && !created.getHasHiddenTopics())) {
             start(queue.name(), created, queue.topics());
         }
         return !existed;
@@ -197,7 +197,11 @@ public final class Queues {
             found = find(queue);
         }
         if (topics.isEmpty() && found.getTopicsCount() == 0) {
-            throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no topic yet: name one");
+            throw found.getHasHiddenTopics()
+                    ? new LograftException(
+                            ErrorCode.TOPIC_AUTHORIZATION_FAILED, "you may not read any topic of queue '" + queue + "'")
+                    : new LograftException(
+                            ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no topic yet: name one");
         }
         ClientMetadataSnapshot view = calls.view();
         checkExist(topics.stream().filter(name -> view.topic(name).isEmpty()).toList());

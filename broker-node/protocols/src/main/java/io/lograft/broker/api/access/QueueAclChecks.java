@@ -86,7 +86,7 @@ final class QueueAclChecks {
         DescribeQueueResponse.Builder visible =
                 queue.toBuilder().clearTopics().addAllTopics(visible(caller, queue.getTopicsList()));
         if (visible.getTopicsCount() < queue.getTopicsCount()) {
-            visible.clearDeadLetterTopicNeeds();
+            visible.clearDeadLetterTopicNeeds().setHasHiddenTopics(true);
         }
         for (DescribeQueueResponse.Member.Builder member : visible.getMembersBuilderList()) {
             List<String> topics = visible(caller, member.getTopicsList());
