@@ -34,6 +34,12 @@ public record Failure(
     /** The detail with the first offset after a damaged range. */
     public static final String DAMAGED_END_OFFSET = "damaged_end_offset";
 
+    /** The detail of the simple API's {@code OFFSET_OUT_OF_RANGE} with the partition's first offset. */
+    public static final String LOG_START_OFFSET = "log_start_offset";
+
+    /** The detail of the simple API's {@code OFFSET_OUT_OF_RANGE} with the offset after the last readable record. */
+    public static final String END_OFFSET = "end_offset";
+
     /** The detail of {@code UNKNOWN_GROUP} with the time since the group's offsets expired, if that is known. */
     public static final String EXPIRED_AGO_MS = "expired_ago_ms";
 

@@ -8,6 +8,7 @@ import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.SharedCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,10 +59,14 @@ class PlainHttpTest {
         curl(3).with("-H", JSON).post(named, batch).assertIs(200, "\"duplicate\":true");
 
         assertThat(values("orders")).containsExactly("two coffees", "{\"cups\":1}", "{\"cups\":2}");
-        curl(1).get("/topics").assertIs(200, "[\"orders\"]");
+        curl(1).get("/topics").assertIs(200, "\"orders\"");
         curl(2).get(read + "0").assertIs(200, "\"key\":42,\"value\":\"two coffees\"");
         curl(3).get(read + "3").assertIs(200, "[]");
-        curl(3).get(read + "4").assertIs(400, "OFFSET_OUT_OF_RANGE");
+        curl(3).get(read + "4").assertIs(400, "OFFSET_OUT_OF_RANGE", "\"log_start_offset\":0,\"end_offset\":3");
+        curl(3).get(read + "latest").assertIs(200, "[]");
+        curl(3).get(read + "earliest&format=text").assertIs(200, "\"key\":\"42\"");
+        curl(2).get("/topics/orders/partitions/0/offsets").assertIs(200, "\"end_offset\":3");
+        curl(2).get("/readyz").assertIs(200);
         curl(1).post("/topics/absent/records", "x").assertIs(404, "40401");
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<Curl.Answer> waiting = thread.submit(() -> curl(1).get(read + "3&timeout=30000"));
@@ -79,16 +84,16 @@ class PlainHttpTest {
         operator.runs("topic create strict -p 1 -r 3 -c max.message.bytes=1000");
         operator.runs("topic create typed -p 1 -r 3 -c value.schema.validation=id");
         String path = "/topics/strict/records";
-        String huge = "x".repeat((8 << 20) + 1);
+        String huge = "x".repeat((16 << 20) + 1);
 
         curl(1).with("-H", JSON)
                 .post("/topics/strict", "{\"records\":[{\"value\":1},")
                 .assertIs(400, "malformed");
         curl(1).with("-H", "Origin: https://example.com").post(path, "x").assertIs(403, "web pages");
         curl(1).with("-H", "Host: example.com").get("/topics").assertIs(403, "console.allowed.hosts");
-        curl(1).post(path, "x".repeat(2_000)).assertIs(413, "RECORD_TOO_LARGE");
-        curl(1).post(path, huge).assertIs(413, "8388608 bytes");
-        curl(1).with("-H", "Expect:").post(path, huge).assertIs(413, "8388608 bytes");
+        curl(1).post(path + "?split=lines", "fine\n" + "x".repeat(2_000)).assertIs(413, "RECORD_TOO_LARGE");
+        curl(1).post(path, huge).assertIs(413, "16777216 bytes");
+        curl(1).with("-H", "Expect:").post(path, huge).assertIs(413, "16777216 bytes");
         Eventually.holds(Operator.WAIT, "the registry has judged the record", () -> {
             Curl.Answer answer = curl(1).post("/topics/typed/records", "no schema");
             if (answer.status() != 503) {
@@ -102,13 +107,59 @@ class PlainHttpTest {
     }
 
     @Test
+    void jsonIsEncodedForATopicThatValidatesSchemas(@TempDir Path directory) throws Exception {
+        operator.runs("topic create cups -p 1 -r 3 -c value.schema.validation=payload");
+        Path schema =
+                Files.writeString(directory.resolve("cups.json"), "{\"type\":\"object\",\"required\":[\"cups\"]}");
+        operator.runs("schema register cups-value " + schema + " --type json");
+        String path = "/topics/cups/records?split=elements";
+        String body = "[{\"cups\":2},{\"mugs\":1}]";
+
+        curl(1).post(path, body).assertIs(400, "schema=cups-value");
+        curl(2).post(path + "&schema=absent", body).assertIs(404, "UNKNOWN_SCHEMA");
+        curl(2).post(path + "&schema=cups-value@1", body).assertIs(400, "record 1: its value does not fit");
+        curl(3).post(path + "&schema=cups-value&on_error=skip", body).assertIs(200, "\"skipped\":1", "\"offset\":0");
+    }
+
+    /** The lines have 20 MB, so they fit no single request, and one is larger than the topic allows. */
+    @Test
+    void aShipperDeliversABacklogThatHasAnOversizedLine(@TempDir Path directory) throws Exception {
+        operator.runs("topic create backlog -p 1 -r 3");
+        List<String> fitting = IntStream.range(0, 2_000)
+                .mapToObj(n -> n + " " + "x".repeat(n < 500 ? 40_000 : 100))
+                .toList();
+        List<String> backlog = new ArrayList<>(fitting);
+        backlog.add(50, "x".repeat(1_100_000));
+
+        try (SyslogNg shipper = new SyslogNg(directory, List.of(curl(1).url(), curl(1).url()), "backlog", backlog)) {
+            shipper.append(List.of("last"));
+            Eventually.holds(
+                    Operator.WAIT,
+                    "the last line has arrived",
+                    () -> curl(2).get("/topics/backlog/partitions/0/records?offset=" + fitting.size())
+                            .body()
+                            .contains("\"last\""));
+        }
+
+        List<String> stored = values("backlog");
+        assertThat(stored.size()).isEqualTo(fitting.size() + 1);
+        assertThat(stored.subList(0, fitting.size()).equals(fitting))
+                .as("each line is stored once")
+                .isTrue();
+        assertThat(new Curl("http://" + brokers.httpAddress(1), List.of())
+                        .get("/metrics")
+                        .body())
+                .contains("lograft_rest_skipped_records_total{topic=\"backlog\",error=\"RECORD_TOO_LARGE\"} 1");
+    }
+
+    @Test
     void theLargestRequestIsWrittenInOrder() throws Exception {
         operator.runs("topic create bulk -p 1 -r 3");
         List<String> lines =
-                IntStream.range(0, 50_000).mapToObj("%0166d"::formatted).toList();
+                IntStream.range(0, 100_000).mapToObj("%0166d"::formatted).toList();
 
         curl(2).post("/topics/bulk/records?split=lines", String.join("\n", lines))
-                .assertIs(200, "\"offset\":49999}");
+                .assertIs(200, "\"offset\":99999}");
 
         assertThat(values("bulk")).isEqualTo(lines);
     }
@@ -143,12 +194,10 @@ class PlainHttpTest {
         int victim = leaderOf("by-curl");
         List<Integer> order = new ArrayList<>(brokers.ids());
         order.sort((left, right) -> Boolean.compare(right == victim, left == victim));
-        List<String> urls = order.stream()
-                .map(id -> curl(id).url() + "/topics/by-shipper/records?split=lines")
-                .toList();
+        List<String> urls = order.stream().map(id -> curl(id).url()).toList();
         List<String> all = new ArrayList<>();
 
-        try (SyslogNg shipper = new SyslogNg(directory, urls);
+        try (SyslogNg shipper = new SyslogNg(directory, urls, "by-shipper", List.of());
                 ExecutorService killer = Executors.newSingleThreadExecutor()) {
             for (int round = 0; round < ROUNDS; round++) {
                 List<String> lines = IntStream.range(round * LINES, (round + 1) * LINES)

@@ -17,8 +17,8 @@ final class SyslogNg implements AutoCloseable {
     private final Path directory;
     private final Process process;
 
-    /** The destination is the one that the manual shows. */
-    SyslogNg(Path directory, List<String> urls) throws IOException {
+    /** Starts with the manual's destination, with these addresses and this topic instead of its own. */
+    SyslogNg(Path directory, List<String> brokerUrls, String topic, List<String> backlog) throws IOException {
         Path program = HOME.resolve("usr/sbin/syslog-ng");
         if (!Files.isExecutable(program)) {
             new MissingProgram("the test with a log shipper", "bin/test clients unpacks Debian's syslog-ng").skipTest();
@@ -26,17 +26,14 @@ final class SyslogNg implements AutoCloseable {
         this.directory = directory;
         Path config = Files.writeString(directory.resolve("syslog-ng.conf"), """
                 @version: 3.38
+                %s
                 log {
-                  source { file("%s" flags(no-parse) follow-freq(0.1)); };
-                  destination {
-                    http(url(%s)
-                         method("POST") body("${MESSAGE}") batch-lines(500) batch-timeout(100) time-reopen(1));
-                  };
+                  source { file("%s" flags(no-parse) follow-freq(0.1) log-iw-size(1000)); };
+                  destination(d_lograft);
                   flags(flow-control);
                 };
                 """.formatted(
-                        Files.createFile(directory.resolve("application.log")),
-                        urls.stream().map(url -> '"' + url + '"').collect(Collectors.joining(" "))));
+                manualsConfiguration(brokerUrls, topic), Files.write(directory.resolve("application.log"), backlog)));
         ProcessBuilder builder = new ProcessBuilder(
                         program.toString(),
                         "--foreground",
@@ -52,6 +49,15 @@ final class SyslogNg implements AutoCloseable {
         builder.environment().put("LD_LIBRARY_PATH", foldersWith(".so"));
         builder.environment().put("no_proxy", "*");
         process = builder.start();
+    }
+
+    private static String manualsConfiguration(List<String> brokerUrls, String topic) throws IOException {
+        String guide = Files.readString(Shell.ROOT.resolve("docs/guides/http.md"));
+        int start = guide.indexOf("options { log-msg-size");
+        return guide.substring(start, guide.indexOf("```", start))
+                .replace("http://broker-1:8082", brokerUrls.get(0))
+                .replace("http://broker-2:8082", brokerUrls.get(1))
+                .replace("/topics/logs/", "/topics/" + topic + "/");
     }
 
     private static String foldersWith(String partOfName) throws IOException {

@@ -49,6 +49,8 @@ abstract class RestCases {
         user.post("/topics/rest-acl/records", "x").assertIs(403, "TOPIC_AUTHORIZATION_FAILED");
         user.post("/topics/rest-acl/records?producer=p&sequence=1", "x").assertIs(403);
         user.post("/topics/rest-absent/records", "x").assertIs(403);
+        user.post("/topics/rest-acl/records?split=lines&on_error=skip", "").assertIs(403);
+        user.get("/topics/rest-acl/partitions/0/offsets").assertIs(403, "TOPIC_AUTHORIZATION_FAILED");
         cluster.awaitSaid("\"request\":\"WriteBatch\"");
 
         cluster.put(AccessRule.allow("rest-user", Operation.WRITE, "rest-acl"));
@@ -67,7 +69,7 @@ abstract class RestCases {
         cluster.settle();
         groupOnly.post(receive + "&topic=rest-acl", "").assertIs(403, "TOPIC_AUTHORIZATION_FAILED");
         // The queue's own topic is hidden from this user.
-        groupOnly.post(receive, "").assertIs(400, "topic");
+        groupOnly.post(receive, "").assertIs(403, "TOPIC_AUTHORIZATION_FAILED");
         String ack =
                 "{\"action\":\"ack\",\"receipt\":\"" + user.post(receive, "").field("receipt") + "\"}";
         groupOnly.post("/queues/rest-queue/settle", ack).assertIs(403, "TOPIC_AUTHORIZATION_FAILED");

@@ -148,17 +148,19 @@ public final class BrokerNode implements AutoCloseable {
                     node.partitions.leaderWaits(),
                     detail -> node.insight.scrape(detail)
                             + node.mirrors.runtime().metrics()
+                            + node.rest.metrics()
                             + node.schemas
                                     .validation()
                                     .metrics(topic -> node.image().topic(topic).isPresent()),
                     node.console::addTo);
             node.security.start(node.metrics);
-            node.schemas.start(node.metadataLoop, node.metrics);
+            node.schemas.start(node.metadataLoop, node.metrics, node.endpoints);
             node.metrics.register(
                     Metric.MEMORY_USED, MemoryBudgetCategory.QUEUES.label(), node.coordinators.queues()::usedBytes);
             node.metrics.register(
                     Metric.MEMORY_USED, MemoryBudgetCategory.MIRRORS.label(), node.mirrors.runtime()::usedBytes);
-            node.rest.open(node.endpoints.localCalls());
+            node.rest.open(
+                    node.endpoints, node.schemas.validation(), node.schemas.encoders(), node.metadataLoop.clock());
             BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             node.balance.start(node.metrics);
@@ -330,9 +332,8 @@ public final class BrokerNode implements AutoCloseable {
                 security.httpAuthenticator(),
                 ownClients,
                 readBudget,
-                security.unreadResponses(),
                 config.operations().decoders());
-        rest = new RestEndpoint(config, security, fatal);
+        rest = new RestEndpoint(config, security, session, fatal);
         ProbeTopicService probeTopics = new ProbeTopicService(
                 config.brokerId(), session::image, serviceParts.clientCommands(), config.topics(), metadataLoop);
         probeTopics.start();

@@ -2,7 +2,9 @@ package io.lograft.broker.app;
 
 import io.grpc.BindableService;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
+import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
 import io.lograft.broker.app.listeners.PortTakenException;
+import io.lograft.broker.app.listeners.RegistryRestSchemaEncoders;
 import io.lograft.broker.app.listeners.SchemaRegistryEndpoint;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.GrpcServiceFactory;
@@ -19,6 +21,7 @@ import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.schema.grpc.SchemaServiceApi;
 import io.lograft.broker.schema.records.ConsumerSchemaIdScanner;
 import io.lograft.broker.schema.records.ProduceSchemaValidator;
@@ -138,6 +141,10 @@ final class SchemaRegistryWiring implements AutoCloseable {
         return validation;
     }
 
+    RestSchemaEncoders encoders() {
+        return new RegistryRestSchemaEncoders(reads);
+    }
+
     BindableService clientService() {
         return new SchemaServiceApi(reads, changes, guards, new SchemaRegistryGrpcCallRunner(clientCalls));
     }
@@ -147,7 +154,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
     }
 
     /** Opens the port; fails with a {@link PortTakenException} for one that the configuration requires. */
-    void start(EventLoop timers, BrokerMetrics metrics) throws PortTakenException {
+    void start(EventLoop timers, BrokerMetrics metrics, GrpcAndHttpListeners others) throws PortTakenException {
         metrics.register(Metric.SCHEMAS, () -> store.image().schemaCount());
         metrics.register(Metric.SCHEMA_VERSIONS, () -> store.image().versionCount());
         metrics.register(Metric.SCHEMA_BYTES, () -> store.image().sizeBytes());
@@ -155,8 +162,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
         metrics.register(Metric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
         metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.PARSED_SCHEMAS.label(), parsed::usedBytes);
         timers.scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
-        endpoint.open(new SchemaRegistryRestHandler(
-                reads, changes, security.httpAuthenticator()::caller, security.unreadResponses()));
+        endpoint.open(new SchemaRegistryRestHandler(reads, changes, security.httpAuthenticator()::caller), others);
     }
 
     @Override

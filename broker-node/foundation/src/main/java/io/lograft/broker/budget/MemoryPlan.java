@@ -118,7 +118,7 @@ public final class MemoryPlan {
             case PRODUCE_WAITING -> sized(16, 10);
             case LOG_TAILS -> sized(4, 11);
             // One address's share takes at least two of the largest bodies.
-            case REST_BODIES -> TenantFairSharePool.sizeForShare(Math.max(16 * MIB, heapBytes / 50));
+            case REST_BODIES -> TenantFairSharePool.sizeForShare(Math.max(32 * MIB, heapBytes / 25));
             // One address's share takes six of the largest bodies.
             case REGISTRY_BODIES -> 32 * MIB;
             case HTTP_RESPONSES -> sized(2, 1);

@@ -4,14 +4,13 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.budget.Tenant;
+import io.lograft.model.Failure;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The HTTP handlers for health probes, readiness probes and Prometheus metrics. */
-public final class HealthAndMetricsEndpoints {
+public final class HealthAndMetricsEndpoints implements HttpApi {
 
     /** The result of a probe, with one line of explanation. */
     public record State(boolean isFine, String text, Set<StartupWaitReason> waits) {
@@ -26,48 +25,54 @@ public final class HealthAndMetricsEndpoints {
         TOPICS
     }
 
-    private HealthAndMetricsEndpoints() {}
+    private final HttpAuthenticator authenticator;
 
-    /** Returns a handler that responds with 200 if the state is fine and otherwise 503, without authentication. */
-    public static HttpRouter.Handler probe(Supplier<State> state) {
-        return request -> {
-            State now = state.get();
-            WebResponse response = WebResponse.line(now.isFine() ? 200 : 503, now.text());
-            return now.waits().isEmpty()
-                    ? response
-                    : response.with(StartupWaitReason.HEADER, StartupWaitReason.toHeader(now.waits()));
-        };
+    public HealthAndMetricsEndpoints(HttpAuthenticator authenticator) {
+        this.authenticator = authenticator;
     }
 
-    /** Returns a probe of {@code ready}, or of {@code inSync} if the query has {@code ?in-sync}. */
-    public static HttpRouter.Handler readinessProbe(Supplier<State> ready, Supplier<State> inSync) {
-        return request -> probe(hasParameter(request, "in-sync(=true|=)?") ? inSync : ready)
-                .serve(request);
+    /**
+     * Adds the probes, which every HTTP listener has for its load balancer. {@code /readyz} reports {@code ready}, or
+     * {@code inSync} if the query has {@code ?in-sync}.
+     */
+    public static void addProbes(
+            HttpRouter routes, Supplier<State> health, Supplier<State> ready, Supplier<State> inSync) {
+        routes.addProbe("/healthz", request -> probe(health.get())).addProbe("/readyz", request -> {
+            boolean asksForSync =
+                    request.parameters().texts("in-sync").stream().anyMatch(value -> value.matches("|true"));
+            return probe((asksForSync ? inSync : ready).get());
+        });
     }
 
-    /** Returns the metrics handler. It requires DESCRIBE on the cluster, because metrics name topics and groups. */
-    public static HttpRouter.Handler metrics(
-            Function<Detail, String> scrape, HttpAuthenticator authenticator, HttpResponseMemoryLimiter unread) {
-        return request -> {
-            try {
-                Caller caller = authenticator.caller(request);
-                caller.authorize(Operation.DESCRIBE, Resource.CLUSTER).ifPresent(RequestFailedException::raise);
-                return unread.counted(
-                        Tenant.of(caller.identity()),
-                        () -> WebResponse.of(200, "text/plain; version=0.0.4", scrape.apply(detail(request))));
-            } catch (RequestFailedException refused) {
-                return WebResponse.refusal(refused)
-                        .with("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"")
-                        .with("X-Content-Type-Options", "nosniff");
-            }
-        };
+    private static WebResponse probe(State now) {
+        WebResponse response = WebResponse.line(now.isFine() ? 200 : 503, now.text());
+        return now.waits().isEmpty()
+                ? response
+                : response.with(StartupWaitReason.HEADER, StartupWaitReason.toHeader(now.waits()));
     }
 
-    private static Detail detail(WebRequest request) {
-        return hasParameter(request, "detail=topic") ? Detail.TOPICS : Detail.BROKER;
+    /** Adds {@code /metrics}. It requires DESCRIBE on the cluster, because metrics name topics and groups. */
+    public void addMetrics(HttpRouter routes, Function<Detail, String> scrape) {
+        routes.add(this, "GET", "/metrics", "Metrics", call -> {
+            call.caller().authorize(Operation.DESCRIBE, Resource.CLUSTER).ifPresent(RequestFailedException::raise);
+            boolean hasTopics = call.request().parameters().texts("detail").contains("topic");
+            return WebResponse.of(
+                    200, "text/plain; version=0.0.4", scrape.apply(hasTopics ? Detail.TOPICS : Detail.BROKER));
+        });
     }
 
-    private static boolean hasParameter(WebRequest request, String pattern) {
-        return Stream.of(request.query().split("&", -1)).anyMatch(parameter -> parameter.matches(pattern));
+    @Override
+    public String protocol() {
+        return "http";
+    }
+
+    @Override
+    public Caller signIn(WebRequest request, String routeName) {
+        return authenticator.caller(request);
+    }
+
+    @Override
+    public WebResponse errorResponse(Failure failure) {
+        return WebResponse.refusal(failure).withChallenge();
     }
 }

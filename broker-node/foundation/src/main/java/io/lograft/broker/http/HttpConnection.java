@@ -44,9 +44,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     private static final int WAITING_BYTES_MAX = 32 << 10;
 
     enum Phase {
-        IDLE(Duration.ofSeconds(30)),
-        /** From the first byte of a request, or the last step of a long body. A prober that speaks another protocol may never finish one. */
-        READING(Duration.ofSeconds(5)),
+        /** Longer than the minute for which load balancers reuse a connection, so that it is they who close it. */
+        IDLE(Duration.ofSeconds(90)),
+        /** From the first byte of a request. A prober that speaks another protocol may never finish one. */
+        READING_HEAD(Duration.ofSeconds(5)),
+        /** From the end of the headers, or the last step of a long body. Then the request gets status 408. */
+        READING_BODY(Duration.ofSeconds(30)),
+        /** While a refused body still arrives. Many clients read no response before they have sent all of it. */
+        DISCARDING(Duration.ofSeconds(30)),
         /** Until the response is sent. A client that does not read it would keep it in memory for ever. */
         ANSWERING(Duration.ofSeconds(60));
 
@@ -60,6 +65,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     private final Channel channel;
     private final HttpRouter routes;
     private final Executor threads;
+    private final WebRequestDecoder decoder;
     private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
     private int waitingBytes;
     private Phase phase;
@@ -73,12 +79,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
         this.channel = channel;
         this.routes = routes;
         this.threads = threads;
+        this.decoder = new WebRequestDecoder(routes);
     }
 
     /** Adds the handlers to a new connection, on its loop. */
     static void serve(Channel channel, HttpRouter routes, Executor threads) {
         HttpConnection connection = new HttpConnection(channel, routes, threads);
-        channel.pipeline().addLast(new HttpResponseEncoder(), new WebRequestDecoder(routes.bodies()), connection);
+        channel.pipeline().addLast(new HttpResponseEncoder(), connection.decoder, connection);
         connection.enter(Phase.IDLE);
         channel.closeFuture().addListener(closed -> connection.timer.cancel(false));
     }
@@ -93,16 +100,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
         }
         switch (arrival) {
             case Progress _ -> {
-                if (phase == Phase.READING) {
-                    enter(Phase.READING);
+                if (phase == Phase.READING_BODY) {
+                    enter(Phase.READING_BODY);
                 }
             }
             case Discarded _ -> endInput();
             case Unfinished part -> {
-                if (phase == Phase.IDLE) {
-                    enter(Phase.READING);
+                if (part.isInBody() && (phase == Phase.IDLE || phase == Phase.READING_HEAD)) {
+                    enter(Phase.READING_BODY);
+                } else if (phase == Phase.IDLE) {
+                    enter(Phase.READING_HEAD);
                 }
-                if (part.awaitsContinue() && phase == Phase.READING) {
+                if (part.awaitsContinue() && phase == Phase.READING_BODY) {
                     channel.writeAndFlush(
                             new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
                 }
@@ -144,7 +153,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
             enter(Phase.ANSWERING);
             send(unreadable.refusal(), "GET", true);
         } else if (isBodyPending) {
-            enter(Phase.READING);
+            enter(Phase.DISCARDING);
         } else if (isEnding) {
             channel.close();
         } else {
@@ -192,7 +201,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
             timer.cancel(false);
         }
         phase = next;
-        timer = channel.eventLoop().schedule(() -> channel.close(), next.timeMax.toMillis(), TimeUnit.MILLISECONDS);
+        timer = channel.eventLoop().schedule(this::timeOut, next.timeMax.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void timeOut() {
+        if (phase == Phase.READING_BODY) {
+            decoder.refuseAsSlow(phase.timeMax, channel.pipeline().context(decoder));
+        } else {
+            channel.close();
+        }
     }
 
     @Override

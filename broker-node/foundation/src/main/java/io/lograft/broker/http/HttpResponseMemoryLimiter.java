@@ -1,38 +1,45 @@
 package io.lograft.broker.http;
 
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
-import io.lograft.model.ErrorCode;
-import java.util.function.Supplier;
 
-/** Bounds the memory of HTTP responses that their clients have not read yet. Safe for use by several threads. */
-public final class HttpResponseMemoryLimiter {
-    private final BrokerResourcePools budgets;
+/** Bounds the memory of the HTTP responses that one tenant has not read yet. Thread-safe. */
+record HttpResponseMemoryLimiter(BrokerResourcePools budgets, HttpApi api, Tenant tenant) {
 
-    public HttpResponseMemoryLimiter(BrokerResourcePools budgets) {
-        this.budgets = budgets;
+    /** Throws {@link RequestFailedException} if the tenant is beyond its share. */
+    void checkRoom() {
+        try (TenantFairSharePool.Lease probe = lease()) {
+            if (!probe.hasRoom(0)) {
+                throw refusal();
+            }
+        }
     }
 
     /**
-     * Does the work, and counts its response until it is sent. A tenant beyond its share is refused before the work, so
-     * that no change is made without a response.
+     * Counts the response until it is sent. Only a read of records is still refused, because it has changed nothing and
+     * can be repeated, while the metrics of a large cluster may never fit the share.
      */
-    public WebResponse counted(Tenant tenant, Supplier<WebResponse> work) {
-        try (TenantFairSharePool.Lease probe = budgets.httpResponses().lease(tenant)) {
-            if (!probe.hasRoom(0)) {
-                String why = tenant + " leaves too many responses unread";
-                return WebResponse.refusal(
-                        ErrorCode.BUSY,
-                        budgets.refusals()
-                                .refuse(BrokerOverloadLimit.HTTP_RESPONSES, why)
-                                .toString());
-            }
-        }
-        WebResponse response = work.get();
-        TenantFairSharePool.Lease lease = budgets.httpResponses().lease(tenant);
+    WebResponse count(WebRequest request, WebResponse response) {
+        TenantFairSharePool.Lease lease = lease();
         lease.take(response.body().length());
-        return new WebResponse(response.status(), response.headers(), response.body(), lease::close);
+        if (api.carriesRecords() && request.isRead() && !lease.hasRoom(0)) {
+            lease.close();
+            throw refusal();
+        }
+        return response.endingWith(lease::close);
+    }
+
+    private TenantFairSharePool.Lease lease() {
+        return (api.carriesRecords() ? budgets.responses() : budgets.httpResponses()).lease(tenant);
+    }
+
+    private RequestFailedException refusal() {
+        BrokerOverloadLimit limit =
+                api.carriesRecords() ? BrokerOverloadLimit.RESPONSE_MEMORY : BrokerOverloadLimit.HTTP_RESPONSES;
+        return new RequestFailedException(
+                budgets.refusals().refuse(limit, tenant + " leaves too many responses unread"));
     }
 }

@@ -1,9 +1,13 @@
 package io.lograft.broker.http;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.transport.BrokerTls;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -11,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -21,14 +26,13 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Decodes the bytes of one HTTP connection into requests and progress events ({@link Arrival}), and limits the size of
@@ -44,13 +48,18 @@ final class WebRequestDecoder extends HttpRequestDecoder {
 
     private static final int HEADER_COST_BYTES = 200;
 
-    static final int PROGRESS_BYTES = 256 << 10;
+    static final int PROGRESS_BYTES = 32 << 10;
+
+    /** The scheme and host that a client of a proxy puts before the path, and a fragment. */
+    private static final Pattern AROUND_TARGET = Pattern.compile("(?is)^https?://[^/?#]*|#.*");
+
+    private static final Pattern MALFORMED_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
     /** An event that the decoder emits. */
     sealed interface Arrival {}
 
     /** Some bytes of a request that is not complete yet. */
-    record Unfinished(boolean awaitsContinue) implements Arrival {}
+    record Unfinished(boolean isInBody, boolean awaitsContinue) implements Arrival {}
 
     /** A long body has grown by a step, which earns it more time. */
     record Progress() implements Arrival {}
@@ -72,7 +81,9 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     /** The end of a body that was refused. */
     record Discarded() implements Arrival {}
 
+    private final HttpRouter routes;
     private final HttpBodyMemoryBudget budget;
+    private final LimitRejectionCounter refusals;
 
     /** Null unless a large body is arriving. */
     private TenantFairSharePool.Lease largeBytes;
@@ -83,18 +94,20 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     private int headerCount;
     private volatile boolean hasInputEnded;
 
-    WebRequestDecoder(HttpBodyMemoryBudget budget) {
+    WebRequestDecoder(HttpRouter routes) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
                 // A request that is typed by hand has no carriage returns.
                 .setStrictLineParsing(false));
-        this.budget = budget;
+        this.routes = routes;
+        this.budget = routes.bodies();
+        this.refusals = routes.chain().limitRefusals();
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> arrivals) throws Exception {
-        context.fireChannelRead(new Unfinished(false));
+        context.fireChannelRead(new Unfinished(head != null, false));
         List<Object> parts = new ArrayList<>();
         try {
             super.decode(context, bytes, parts);
@@ -117,17 +130,19 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     }
 
     private void take(HttpObject part, ChannelHandlerContext context) {
-        if (part.decoderResult().isFailure()) {
-            context.fireChannelRead(malformed(part.decoderResult().cause().getMessage()));
-            return;
-        }
         if (part instanceof HttpRequest begun) {
             head = begun;
-            if (HttpUtil.getContentLength(begun, 0L) > budget.bytesMax()) {
-                refuse(tooLarge(), context);
-            } else {
-                context.fireChannelRead(new Unfinished(HttpUtil.is100ContinueExpected(begun)));
-            }
+        }
+        if (part.decoderResult().isFailure()) {
+            // The connection has its last response already if the body was refused.
+            context.fireChannelRead(
+                    isRefused
+                            ? new Discarded()
+                            : malformed(part.decoderResult().cause().getMessage(), context.channel()));
+            return;
+        }
+        if (part instanceof HttpRequest begun && !isRefused) {
+            begin(begun, context);
         }
         if (part instanceof HttpContent piece && !isRefused) {
             append(piece.content(), context);
@@ -141,6 +156,28 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         }
     }
 
+    private void begin(HttpRequest begun, ChannelHandlerContext context) {
+        String codings = String.join(",", begun.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING));
+        if (!codings.matches("(?i)|chunked|identity")) {
+            refuse(
+                    HttpFailures.of(501, "Transfer-Encoding must be chunked; name a compression in Content-Encoding"),
+                    context);
+        } else if (HttpUtil.getContentLength(begun, 0L) > budget.bytesMax()) {
+            refuse(tooLarge(), context);
+        } else {
+            context.fireChannelRead(new Unfinished(true, HttpUtil.is100ContinueExpected(begun)));
+        }
+    }
+
+    /** Refuses the request whose body has not grown by {@link #PROGRESS_BYTES} within this time. */
+    void refuseAsSlow(Duration stepTimeMax, ChannelHandlerContext context) {
+        Failure slow = refusals.refuse(
+                BrokerOverloadLimit.HTTP_BODY_RATE,
+                "a request's body must arrive at " + PROGRESS_BYTES + " bytes in " + stepTimeMax.toSeconds()
+                        + " s, or faster");
+        refuse(HttpFailures.withStatus(slow.withCode(ErrorCode.REQUEST_TIMED_OUT), 408), context);
+    }
+
     private void append(ByteBuf piece, ChannelHandlerContext context) {
         int before = body.size();
         long after = (long) before + piece.readableBytes();
@@ -148,7 +185,7 @@ final class WebRequestDecoder extends HttpRequestDecoder {
             refuse(tooLarge(), context);
         } else if (after > HttpBodyMemoryBudget.SMALL_BYTES_MAX
                 && !takeRoom(piece.readableBytes(), context.channel())) {
-            refuse(WebResponse.line(503, "too many large requests are arriving; try again"), context);
+            refuse(HttpBodyMemoryBudget.noRoom(refusals), context);
         } else {
             body.write(ByteBufUtil.getBytes(piece), 0, piece.readableBytes());
             if (after / PROGRESS_BYTES > before / PROGRESS_BYTES) {
@@ -170,15 +207,15 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         return ((InetSocketAddress) end).getAddress();
     }
 
-    private WebResponse tooLarge() {
-        return WebResponse.line(413, "a request's body may have " + budget.bytesMax() + " bytes");
+    private Failure tooLarge() {
+        return budget.tooLarge("a request's body", refusals);
     }
 
     /** No later request of the connection is served. */
-    private void refuse(WebResponse refusal, ChannelHandlerContext context) {
+    private void refuse(Failure failure, ChannelHandlerContext context) {
         isRefused = true;
         dropBody();
-        context.fireChannelRead(new Unreadable(refusal, true));
+        context.fireChannelRead(new Unreadable(routes.refuseUnread(request(context.channel()), failure), true));
     }
 
     private void dropBody() {
@@ -205,24 +242,28 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     }
 
     private Arrival finish(Channel connection) {
-        URI target;
-        try {
-            target = new URI(head.uri());
-        } catch (URISyntaxException wrong) {
-            return malformed(wrong.getReason());
+        if (MALFORMED_ESCAPE.matcher(head.uri().split("\\?", 2)[0]).find()) {
+            return malformed("its path has a % without two hexadecimal digits", connection);
         }
         int sizeBytes = head.uri().length() + body.size() + (1 + headerCount) * HEADER_COST_BYTES;
+        for (Map.Entry<String, String> header : head.headers()) {
+            sizeBytes += header.getKey().length() + header.getValue().length();
+        }
+        Runnable release = largeBytes == null ? () -> {} : largeBytes::close;
+        largeBytes = null;
+        return new Complete(request(connection), HttpUtil.isKeepAlive(head), sizeBytes, release);
+    }
+
+    /** Characters that a URI must escape are accepted as they are, because many clients send them so. */
+    private WebRequest request(Channel connection) {
         Map<String, List<String>> headers = new HashMap<>();
         for (Map.Entry<String, String> header : head.headers()) {
             headers.computeIfAbsent(header.getKey().toLowerCase(Locale.ROOT), first -> new ArrayList<>())
                     .add(header.getValue());
-            sizeBytes += header.getKey().length() + header.getValue().length();
         }
-        WebRequest request = new WebRequest(
+        return new WebRequest(
                 head.method().name(),
-                Objects.toString(target.getPath(), ""),
-                Objects.toString(target.getRawPath(), ""),
-                Objects.toString(target.getRawQuery(), ""),
+                AROUND_TARGET.matcher(head.uri()).replaceAll(""),
                 headers,
                 body.toByteString(),
                 new WebRequest.Link(
@@ -230,14 +271,12 @@ final class WebRequestDecoder extends HttpRequestDecoder {
                         addressOf(connection.localAddress()),
                         BrokerTls.sessionOf(connection),
                         () -> hasInputEnded));
-        Runnable release = largeBytes == null ? () -> {} : largeBytes::close;
-        largeBytes = null;
-        return new Complete(request, HttpUtil.isKeepAlive(head), sizeBytes, release);
     }
 
-    private static Unreadable malformed(String why) {
-        return new Unreadable(
-                WebResponse.line(400, "the request is malformed: " + why).with("X-Content-Type-Options", "nosniff"),
-                false);
+    private Unreadable malformed(String why, Channel connection) {
+        isRefused = true;
+        dropBody();
+        Failure failure = HttpFailures.of(400, "the request is malformed: " + why);
+        return new Unreadable(routes.refuseUnread(request(connection), failure), false);
     }
 }

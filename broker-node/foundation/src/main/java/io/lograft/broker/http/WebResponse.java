@@ -1,19 +1,21 @@
 package io.lograft.broker.http;
 
-import io.lograft.broker.access.RequestFailedException;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An HTTP response. The broker's HTTP server adds the length and date headers, and leaves the body out for HEAD.
  *
+ * @param failure what the response reports, for the metrics; empty for a success
  * @param onEnd runs once on a network loop, when the response is sent or its connection is closed
  */
-public record WebResponse(int status, Map<String, String> headers, String body, Runnable onEnd) {
+public record WebResponse(
+        int status, Map<String, String> headers, String body, Optional<Failure> failure, Runnable onEnd) {
 
     public static WebResponse of(int status, String contentType, String body) {
-        return new WebResponse(status, Map.of("Content-Type", contentType), body, () -> {});
+        return new WebResponse(status, Map.of("Content-Type", contentType), body, Optional.empty(), () -> {});
     }
 
     /** Returns a plain-text response of one line. */
@@ -21,24 +23,33 @@ public record WebResponse(int status, Map<String, String> headers, String body, 
         return of(status, "text/plain; charset=utf-8", text + "\n");
     }
 
-    public static WebResponse refusal(RequestFailedException refused) {
-        return refusal(refused.refusal().code(), refused.getMessage());
-    }
-
-    /** Returns an error response with the HTTP status that matches the code. */
-    public static WebResponse refusal(ErrorCode code, String message) {
-        if (code == ErrorCode.UNAUTHENTICATED) {
-            return line(401, message);
-        }
-        if (code.isDenial()) {
-            return line(403, message);
-        }
-        return line(code.isRetriable() ? 503 : 400, message);
+    /** Returns a failure as one line of text, with the status that matches it. */
+    public static WebResponse refusal(Failure failure) {
+        return line(HttpFailures.status(failure), HttpFailures.message(failure));
     }
 
     public WebResponse with(String header, String value) {
+        return with(Map.of(header, value));
+    }
+
+    WebResponse with(Map<String, String> added) {
         Map<String, String> more = new LinkedHashMap<>(headers);
-        more.put(header, value);
-        return new WebResponse(status, more, body, onEnd);
+        more.putAll(added);
+        return new WebResponse(status, more, body, failure, onEnd);
+    }
+
+    /** Asks for a password if the status is 401. Some clients send theirs only then. */
+    public WebResponse withChallenge() {
+        return status == 401 ? with("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"") : this;
+    }
+
+    /** Marks this response as the report of a failure, and adds the failure's headers. */
+    public WebResponse reporting(Failure reported) {
+        return new WebResponse(status, headers, body, Optional.of(reported), onEnd)
+                .with(HttpFailures.headers(reported));
+    }
+
+    WebResponse endingWith(Runnable action) {
+        return new WebResponse(status, headers, body, failure, action);
     }
 }

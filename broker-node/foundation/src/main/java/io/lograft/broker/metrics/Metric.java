@@ -196,9 +196,16 @@ public enum Metric {
             Section.REQUESTS,
             Type.COUNTER,
             "lograft_request_errors",
-            "Kafka responses with an error, by their first error code, and gRPC calls and rest:// requests that failed.",
+            "Kafka responses with an error, by their first error code, and gRPC calls and HTTP requests that failed.",
             "protocol",
             "request",
+            "error"),
+    SKIPPED_RECORDS(
+            Section.REQUESTS,
+            Type.COUNTER,
+            "lograft_rest_skipped_records",
+            "Records that rest:// requests with on_error=skip have left out. Their senders got a success.",
+            "topic",
             "error"),
     REQUEST_TIME(
             Section.REQUESTS,

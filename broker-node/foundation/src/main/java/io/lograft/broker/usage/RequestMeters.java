@@ -8,6 +8,7 @@ import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.Problem;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +24,7 @@ public final class RequestMeters {
 
     private final AtomicReferenceArray<Kind> kafka = new AtomicReferenceArray<>(KAFKA_KEYS);
     private final Map<String, Kind> grpc = new ConcurrentHashMap<>();
-    private final Map<String, Kind> rest = new ConcurrentHashMap<>();
+    private final Map<List<String>, Kind> http = new ConcurrentHashMap<>();
 
     private final UnservedRequestTracker unserved = new UnservedRequestTracker(Clock.SYSTEM::nowMs);
 
@@ -95,9 +96,9 @@ public final class RequestMeters {
         return grpc.computeIfAbsent(method, name -> new Kind(ClientUsageKey.GRPC, name));
     }
 
-    /** Returns the meters of a route of the {@code rest://} listener. Pass only routes that exist. */
-    public Kind ofRest(String route) {
-        return rest.computeIfAbsent(route, name -> new Kind(ClientUsageKey.REST, name));
+    /** Returns the meters of a route of an HTTP listener. Pass only routes that exist. */
+    public Kind ofHttp(String protocol, String route) {
+        return http.computeIfAbsent(List.of(protocol, route), first -> new Kind(protocol, route));
     }
 
     /** Returns the request metrics in the Prometheus text format. */
@@ -107,7 +108,7 @@ public final class RequestMeters {
         MetricFamily times = new MetricFamily(Metric.REQUEST_TIME);
         Stream<Kind> ofKafka =
                 IntStream.range(0, KAFKA_KEYS).mapToObj(kafka::get).filter(Objects::nonNull);
-        for (Kind kind : Stream.of(ofKafka, grpc.values().stream(), rest.values().stream())
+        for (Kind kind : Stream.of(ofKafka, grpc.values().stream(), http.values().stream())
                 .flatMap(kinds -> kinds)
                 .toList()) {
             counts.add(kind.count.sum(), kind.protocol, kind.name);

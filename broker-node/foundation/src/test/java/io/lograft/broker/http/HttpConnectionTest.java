@@ -2,24 +2,46 @@ package io.lograft.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.usage.RequestMeters;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Failure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One connection without a socket. Time passes, and handlers run, only when the test says so. */
 final class HttpConnectionTest {
@@ -27,8 +49,30 @@ final class HttpConnectionTest {
 
     private final ArrayDeque<Runnable> handlers = new ArrayDeque<>();
     private final BrokerResourcePools budgets = BrokerResourcePools.ofHeap(256 << 20);
-    private final HttpResponseMemoryLimiter unread = new HttpResponseMemoryLimiter(budgets);
-    private final HttpRouter routes = new HttpRouter();
+    private final RequestMeters meters = new RequestMeters();
+    private final BrokerAuthorizer authorizer =
+            new BrokerAuthorizer(SecurityMode.OPEN, Set.of(), ClusterImage::empty, line -> {}, Clock.SYSTEM);
+
+    /** The header From has the caller's address. */
+    private final HttpApi api = new HttpApi() {
+        @Override
+        public String protocol() {
+            return "http";
+        }
+
+        @Override
+        public Caller signIn(WebRequest request, String routeName) {
+            CallerIdentity who = CallerIdentity.anonymous(request.header("From").orElse("127.0.0.1"));
+            return new Caller(authorizer, who, "", routeName, false);
+        }
+
+        @Override
+        public WebResponse errorResponse(Failure failure) {
+            return WebResponse.refusal(failure);
+        }
+    };
+
+    private final HttpRouter routes = new HttpRouter(api, meters, budgets);
     private EmbeddedChannel channel = newChannel();
 
     private static EmbeddedChannel newChannel() {
@@ -47,10 +91,30 @@ final class HttpConnectionTest {
 
     @BeforeEach
     void connect() {
-        routes.get("/echo", request -> WebResponse.line(200, "query " + request.query()))
-                .add("POST", "/echo", request -> WebResponse.line(200, "body " + request.body()))
-                .get("/large", request -> large("greedy"))
-                .get("/broken", request -> {
+        int largeBytes = (int) budgets.httpResponses().shareMax();
+        routes.add(
+                        api,
+                        "GET",
+                        "/echo",
+                        "Query",
+                        call -> WebResponse.line(200, "query " + call.request().query()))
+                .add(
+                        api,
+                        "POST",
+                        "/echo",
+                        "Body",
+                        call -> WebResponse.line(200, "body " + call.request().body()))
+                .add(
+                        api,
+                        "GET",
+                        "/a/{x}/b/{y}",
+                        "Values",
+                        call -> WebResponse.line(
+                                200,
+                                call.variables() + " "
+                                        + call.request().parameters().texts("p")))
+                .add(api, "GET", "/large", "Large", call -> WebResponse.line(200, "x".repeat(largeBytes)))
+                .add(api, "GET", "/broken", "Broken", call -> {
                     throw new IllegalStateException("planted");
                 });
         reconnect();
@@ -101,7 +165,8 @@ final class HttpConnectionTest {
                 .startsWith("HTTP/1.1 413")
                 .contains("Connection: close");
         assertThat(ask("x".repeat(1 << 20))).isEmpty();
-        assertClosedAfter(5);
+        assertClosedAfter(30);
+        assertCounted("INVALID_REQUEST", BrokerOverloadLimit.HTTP_BODY_SIZE);
     }
 
     @Test
@@ -125,8 +190,9 @@ final class HttpConnectionTest {
         assertThat(pool.held()).isEqualTo(90_000);
         assertThat(responses()).startsWith("HTTP/1.1 200");
         assertThat(pool.held()).isZero();
-        assertThat(ask(post(110_000))).startsWith("HTTP/1.1 503");
+        assertThat(ask(post(110_000))).startsWith("HTTP/1.1 503").contains("Retry-After: 1");
         assertThat(pool.held()).isZero();
+        assertCounted("BUSY", BrokerOverloadLimit.HTTP_BODY_MEMORY);
     }
 
     @Test
@@ -136,13 +202,90 @@ final class HttpConnectionTest {
         reconnect();
 
         send("POST /echo HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n");
-        for (int step = 0; step < 2; step++) {
-            pass(4);
+        for (int step = 0; step < 4; step++) {
+            pass(29);
             send("x".repeat(WebRequestDecoder.PROGRESS_BYTES));
         }
+        pass(29);
+        assertThat(ask("x")).isEmpty();
+        pass(1);
 
-        assertClosedAfter(5);
+        assertThat(responses()).startsWith("HTTP/1.1 408").contains("Connection: close");
         assertThat(pool.held()).isZero();
+        assertCounted("REQUEST_TIMED_OUT", BrokerOverloadLimit.HTTP_BODY_RATE);
+        assertClosedAfter(30);
+    }
+
+    @Test
+    void aSlowUplinkDeliversItsBatch() {
+        routes.takingBodiesUpTo(1 << 20, TenantFairSharePool.withShare(1 << 20));
+        reconnect();
+
+        send("POST /echo HTTP/1.1\r\nContent-Length: 300000\r\n\r\n");
+        for (int second = 0; second < 150; second++) {
+            pass(1);
+            send("x".repeat(2_000));
+        }
+
+        assertThat(responses()).startsWith("HTTP/1.1 200");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            /a/1/b/2/                          ; [1, 2] []
+            //a/1/b/2                          ; [1, 2] []
+            http://broker:8082/a/1/b/2?p=3#top ; [1, 2] [3]
+            /a/x%2Fy+z/b/%C3%BC?p=a+b&p        ; [x/y+z, ü] [a b, ]
+            /a/1/b/ü?p={"a":[1]}|ü^            ; [1, ü] [{"a":[1]}|ü^]
+            /a/1/b/2?p=100%&p=%zz%41           ; [1, 2] [100%, %zzA]
+            /a//b/2                            ; not found
+            """)
+    void addressesAreReadAsClientsWriteThem(String target, String body) {
+        assertThat(ask("GET " + target + " HTTP/1.1\r\n\r\n")).endsWith("\r\n\r\n" + body + "\n");
+    }
+
+    @Test
+    void aCompressedBodyIsLimitedByItsDecompressedSize() throws IOException {
+        TenantFairSharePool pool = TenantFairSharePool.withShare(150_000);
+        routes.takingBodiesUpTo(100_000, pool);
+        reconnect();
+
+        assertThat(postEncoded("gzip", gzip("a"), gzip("b"))).endsWith("body ab\n");
+        assertThat(postEncoded("GZIP", gzip("x".repeat(100_000)))).startsWith("HTTP/1.1 200");
+        assertThat(postEncoded("gzip", gzip("x".repeat(100_001)))).startsWith("HTTP/1.1 413");
+        assertCounted("INVALID_REQUEST", BrokerOverloadLimit.HTTP_BODY_SIZE);
+        try (TenantFairSharePool.Lease other = pool.lease(Tenant.at("127.0.0.1"))) {
+            other.take(100_000);
+            assertThat(postEncoded("gzip", gzip("x".repeat(100_000)))).startsWith("HTTP/1.1 503");
+        }
+        assertThat(pool.held()).isZero();
+    }
+
+    @Test
+    void aBodyIsNeverPassedOnInAnEncodingThatWasNotUndone() throws IOException {
+        ByteArrayOutputStream deflated = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(deflated)) {
+            out.write('a');
+        }
+
+        assertThat(postEncoded("deflate", deflated.toByteArray())).endsWith("body a\n");
+        assertThat(postEncoded("UTF-8", new byte[] {'a'})).endsWith("body a\n");
+        assertThat(postEncoded("gzip", Arrays.copyOf(gzip("abc"), 15))).startsWith("HTTP/1.1 400");
+        assertThat(postEncoded("br", gzip("a"))).startsWith("HTTP/1.1 415").contains("Accept-Encoding: gzip, deflate");
+        assertThat(ask("POST /echo HTTP/1.1\r\nTransfer-Encoding: gzip, chunked\r\n\r\n1\r\na\r\n0\r\n\r\n"))
+                .startsWith("HTTP/1.1 501")
+                .doesNotContain("body a");
+    }
+
+    @Test
+    void requestsThatReachNoRouteAreCounted() {
+        ask("GET /other HTTP/1.1\r\n\r\n");
+        ask("PUT /echo HTTP/1.1\r\n\r\n");
+        ask("GET /broken HTTP/1.1\r\n\r\n");
+        ask("this is no HTTP\r\n\r\n");
+
+        assertThat(meters.metrics())
+                .contains("request=\"(other)\",error=\"INVALID_REQUEST\"} 3", "\"Broken\",error=\"INTERNAL\"} 1");
     }
 
     @Test
@@ -185,9 +328,9 @@ final class HttpConnectionTest {
 
     @Test
     void anIdleConnectionIsClosed() {
-        pass(29);
+        pass(89);
         ask("GET /echo HTTP/1.1\r\n\r\n");
-        assertClosedAfter(30);
+        assertClosedAfter(90);
     }
 
     @Test
@@ -197,8 +340,8 @@ final class HttpConnectionTest {
             public void flush(ChannelHandlerContext fullSocket) {}
         });
         assertThat(ask("GET /large HTTP/1.1\r\n\r\n")).isEmpty();
-        assertThat(large("greedy").body()).startsWith("BUSY").contains("(limit http-responses)");
-        WebResponse ofOther = large("other");
+        assertThat(large("127.0.0.1").body()).contains("(limit http-responses)");
+        WebResponse ofOther = large("192.0.2.1");
         assertThat(ofOther.status()).isEqualTo(200);
         ofOther.onEnd().run();
 
@@ -206,9 +349,30 @@ final class HttpConnectionTest {
         assertThat(budgets.httpResponses().held()).isZero();
     }
 
-    private WebResponse large(String user) {
-        int bytes = (int) budgets.httpResponses().shareMax();
-        return unread.counted(new Tenant(user), () -> WebResponse.line(200, "x".repeat(bytes)));
+    private WebResponse large(String address) {
+        WebRequest.Link link = new WebRequest.Link(HERE.getAddress(), HERE.getAddress(), Optional.empty());
+        return routes.serve(new WebRequest("GET", "/large", Map.of("from", List.of(address)), ByteString.EMPTY, link));
+    }
+
+    private void assertCounted(String error, BrokerOverloadLimit limit) {
+        assertThat(meters.metrics()).contains("request=\"Body\",error=\"" + error + "\"} 1");
+        assertThat(budgets.refusals().of(limit)).isOne();
+    }
+
+    private String postEncoded(String coding, byte[]... parts) {
+        ByteBuf body = Unpooled.wrappedBuffer(parts);
+        send("POST /echo HTTP/1.1\r\nContent-Encoding: " + coding + "\r\nContent-Length: " + body.readableBytes()
+                + "\r\n\r\n");
+        channel.writeInbound(body);
+        return responses();
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return bytes.toByteArray();
     }
 
     private static String post(int bytes) {

@@ -62,26 +62,6 @@ public record ConsoleAccessPolicy(
         return isLocal && isLocalName(request) && !isProxied;
     }
 
-    /**
-     * Returns whether the Origin header of a POST names the console. Behind a TLS-terminating proxy, that origin has
-     * https.
-     */
-    boolean isFromConsole(WebRequest request) {
-        String origin = request.header("Origin").orElse("");
-        return origin.equals("https://" + host(request))
-                || (!request.link().isEncrypted() && origin.equals("http://" + host(request)));
-    }
-
-    /**
-     * Returns whether another site's page sent the request. It could not read the response, but could keep the broker
-     * busy with searches.
-     */
-    static boolean isFromOtherPage(WebRequest request) {
-        return request.header("Sec-Fetch-Site")
-                .filter(site -> !site.equals("same-origin") && !site.equals("none"))
-                .isPresent();
-    }
-
     static String host(WebRequest request) {
         return request.header("Host").orElse("");
     }

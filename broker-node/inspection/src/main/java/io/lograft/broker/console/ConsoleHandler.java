@@ -6,15 +6,20 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
+import io.lograft.broker.http.HttpApi;
 import io.lograft.broker.http.HttpAuthenticator;
-import io.lograft.broker.http.HttpResponseMemoryLimiter;
+import io.lograft.broker.http.HttpCall;
+import io.lograft.broker.http.HttpFailures;
 import io.lograft.broker.http.HttpRouter;
+import io.lograft.broker.http.RequestOrigin;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,8 +35,12 @@ import java.util.regex.Pattern;
 /**
  * Serves the web console over HTTP: its static files, and its JSON API below {@code /api/}. Thread-safe; calls block.
  */
-public final class ConsoleHandler implements AutoCloseable {
+public final class ConsoleHandler implements HttpApi, AutoCloseable {
     private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(10);
+
+    private static final String VIEW = "ConsoleView";
+    private static final String CHANGE = "ConsoleChange";
+    private static final String SESSION = "ConsoleSession";
 
     private static final Pattern FILE = Pattern.compile("/[a-z-]+\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
@@ -47,7 +56,6 @@ public final class ConsoleHandler implements AutoCloseable {
     private final HttpAuthenticator authenticator;
     private final ConsoleUserClientCache clients;
     private final EmbeddedConsumerMemoryBudget reading;
-    private final HttpResponseMemoryLimiter unread;
     private final Function<Lograft, SchemaRecordDecoder> decoders;
     private final ConsoleConcurrencyLimiter requests = ConsoleConcurrencyLimiter.fourAtATime(SLOT_WAIT_MAX);
     private final ConsoleConcurrencyLimiter searches = ConsoleConcurrencyLimiter.oneAtATime(SLOT_WAIT_MAX);
@@ -58,103 +66,124 @@ public final class ConsoleHandler implements AutoCloseable {
             HttpAuthenticator authenticator,
             EmbeddedClientFactory own,
             EmbeddedConsumerMemoryBudget reading,
-            HttpResponseMemoryLimiter unread,
             Function<Lograft, SchemaRecordDecoder> decoders) {
         this.decoders = decoders;
         this.access = access;
         this.authenticator = authenticator;
         this.clients = new ConsoleUserClientCache(own);
         this.reading = reading;
-        this.unread = unread;
     }
 
     /** Adds the console's routes, and takes all paths that have no route. */
     public void addTo(HttpRouter routes) {
         if (!access.isEnabled()) {
-            routes.otherwise(request -> WebResponse.line(404, "the console is off: console.enable=false"));
+            routes.otherwise(this, request -> {
+                throw HttpFailures.refusal(404, "the console is off: console.enable=false");
+            });
             return;
         }
         ConsoleApiRoutes api = new ConsoleApiRoutes();
-        api.views.forEach((path, view) -> routes.get("/api/" + path, page(requests, view.work())));
+        api.views.forEach((path, view) -> routes.add(this, "GET", "/api/" + path, VIEW, page(requests, view.work())));
         api.changes.forEach((path, change) -> routes.add(
+                this,
                 "POST",
                 "/api/" + path,
+                CHANGE,
                 page(
                         requests,
                         request -> ConsoleAudit.recording(
                                 request, () -> change.work().apply(request)))));
-        routes.get("/api/records", page(searches, this::search))
-                .get("/api/access", guarded(this::describeAccess))
-                .add("POST", "/api/sign-in", guarded(this::signIn))
-                .add("POST", "/api/sign-out", guarded(this::signOut))
-                .otherwise(request -> request.isRead()
-                        ? guarded(ConsoleHandler::file).serve(request)
-                        : HttpRouter.wrongMethod(HttpRouter.READS));
+        routes.add(this, "GET", "/api/records", "ConsoleSearch", page(searches, this::search))
+                .add(this, "GET", "/api/access", SESSION, this::describeAccess)
+                .add(this, "POST", "/api/sign-in", SESSION, this::beginSession)
+                .addWithoutSignIn(this, "POST", "/api/sign-out", SESSION, this::endSession)
+                .otherwise(this, ConsoleHandler::file);
     }
 
-    /** Checks where a request comes from, turns refusals into statuses, and adds the headers that protect the browser. */
-    private HttpRouter.Handler guarded(HttpRouter.Handler handler) {
-        return request -> refusal(request)
-                .orElseGet(() -> orRefusal(handler, request))
-                .with("Content-Security-Policy", POLICY)
-                .with("X-Content-Type-Options", "nosniff")
-                .with("Cross-Origin-Resource-Policy", "same-origin")
-                .with("Cache-Control", "no-store");
+    @Override
+    public String protocol() {
+        return "http";
     }
 
-    private Optional<WebResponse> refusal(WebRequest request) {
+    @Override
+    public void checkOrigin(WebRequest request) {
+        if (!access.isEnabled()) {
+            return;
+        }
         if (authenticator.isEnforcing() && !request.link().isEncrypted()) {
-            return Optional.of(
-                    WebResponse.line(403, "the console needs TLS: https://" + ConsoleAccessPolicy.host(request) + "/"));
+            throw HttpFailures.refusal(
+                    403, "the console needs TLS: https://" + ConsoleAccessPolicy.host(request) + "/");
         }
         if (!access.mayRead(request)) {
-            return Optional.of(WebResponse.line(
+            throw HttpFailures.refusal(
                     403,
                     "the console does not answer to the name '" + ConsoleAccessPolicy.name(request)
-                            + "'; use localhost or the broker's IP address, or add the name to console.allowed.hosts"));
+                            + "'; use localhost or the broker's IP address, or add the name to console.allowed.hosts");
         }
-        if (request.path().startsWith("/api/") && ConsoleAccessPolicy.isFromOtherPage(request)) {
-            return Optional.of(WebResponse.line(403, "the console does not answer the pages of other sites"));
+        RequestOrigin origin = RequestOrigin.of(request);
+        if (!request.isRead() && origin != RequestOrigin.OWN_PAGE) {
+            throw HttpFailures.refusal(403, ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
         }
-        return request.isRead() || access.isFromConsole(request)
-                ? Optional.empty()
-                : Optional.of(WebResponse.line(403, ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE));
+        // Another site's page could not read the response, but could keep the broker busy with searches.
+        if (origin == RequestOrigin.OTHER_PAGE && request.path().startsWith("/api/")) {
+            throw HttpFailures.refusal(403, "the console does not answer the pages of other sites");
+        }
     }
 
-    private static WebResponse orRefusal(HttpRouter.Handler handler, WebRequest request) {
-        try {
-            return handler.serve(request);
-        } catch (RequestFailedException refused) {
-            return WebResponse.refusal(refused);
-        } catch (LograftException failed) {
-            return WebResponse.refusal(failed.code(), failed.getMessage());
-        } catch (IllegalArgumentException wrong) {
-            return WebResponse.line(400, "INVALID_REQUEST: " + wrong.getMessage());
-        }
+    @Override
+    public Caller signIn(WebRequest request, String routeName) {
+        return authenticator.caller(request);
+    }
+
+    @Override
+    public Optional<Failure> failureOf(RuntimeException thrown) {
+        return switch (thrown) {
+            case LograftException failed -> Optional.of(new Failure(failed.code(), failed.getMessage()));
+            case IllegalArgumentException wrong ->
+                Optional.of(HttpFailures.of(400, "INVALID_REQUEST: " + wrong.getMessage()));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Status 401 does not ask for a password, because the browser would cover the console's own form with a dialog. */
+    @Override
+    public WebResponse errorResponse(Failure failure) {
+        return WebResponse.refusal(failure);
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return Map.of(
+                "Content-Security-Policy", POLICY,
+                "Cross-Origin-Resource-Policy", "same-origin",
+                "Cache-Control", "no-store");
     }
 
     /**
      * Creates a route that calls the cluster and responds with JSON. Any method but GET and HEAD counts as a change.
      */
-    private HttpRouter.Handler page(
+    private HttpRouter.Endpoint page(
             ConsoleConcurrencyLimiter turns, Function<ConsoleRequest, ? extends Record> document) {
-        return guarded(request -> {
-            Caller caller = authenticator.caller(request);
+        return call -> {
+            WebRequest request = call.request();
+            Caller caller = call.caller();
             boolean mayChange = mayChange(caller.identity(), request);
             if (!request.isRead() && !mayChange) {
-                return WebResponse.line(403, ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
+                throw HttpFailures.refusal(403, ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
             }
-            Tenant user = Tenant.of(caller.identity());
-            Supplier<WebResponse> work = () -> json(document.apply(new ConsoleRequest(
-                    ConsoleQueryParameters.parse(request.query() + "&" + request.body()),
-                    caller,
-                    clients.of(caller.identity()),
-                    mayChange)));
+            Supplier<WebResponse> work = () -> {
+                call.checkResponseBudget().run();
+                return json(document.apply(new ConsoleRequest(
+                        ConsoleQueryParameters.parse(request.query() + "&" + request.body()),
+                        caller,
+                        clients.of(caller.identity()),
+                        mayChange)));
+            };
             // The slot is released before the response is sent, so a user who does not read it blocks no other user.
-            return turns.run(user, () -> unread.counted(user, work))
-                    .orElseGet(() ->
-                            WebResponse.line(503, "BUSY: the console works on 4 requests and one search at a time"));
-        });
+            return turns.run(Tenant.of(caller.identity()), work)
+                    .orElseThrow(() -> new RequestFailedException(
+                            ErrorCode.BUSY, "BUSY: the console works on 4 requests and one search at a time"));
+        };
     }
 
     private boolean mayChange(CallerIdentity who, WebRequest request) {
@@ -168,18 +197,17 @@ public final class ConsoleHandler implements AutoCloseable {
         }
     }
 
-    private WebResponse describeAccess(WebRequest request) {
-        CallerIdentity who = authenticator.caller(request).identity();
-        return json(new CurrentUser(mayChange(who, request), who.isAnonymous() ? "" : who.name()));
+    private WebResponse describeAccess(HttpCall call) {
+        CallerIdentity who = call.caller().identity();
+        return json(new CurrentUser(mayChange(who, call.request()), who.isAnonymous() ? "" : who.name()));
     }
 
-    private WebResponse signIn(WebRequest request) {
-        String cookie = authenticator.beginSession(
-                request, authenticator.caller(request).identity());
+    private WebResponse beginSession(HttpCall call) {
+        String cookie = authenticator.beginSession(call.request(), call.caller().identity());
         return json(new ConsoleApiRoutes.Done()).with("Set-Cookie", cookie);
     }
 
-    private WebResponse signOut(WebRequest request) {
+    private WebResponse endSession(WebRequest request) {
         return json(new ConsoleApiRoutes.Done()).with("Set-Cookie", authenticator.endSession(request));
     }
 
@@ -188,6 +216,9 @@ public final class ConsoleHandler implements AutoCloseable {
     }
 
     private static WebResponse file(WebRequest request) {
+        if (!request.isRead()) {
+            throw HttpRouter.wrongMethod(HttpRouter.READS);
+        }
         String path = request.path().equals("/") ? "/index.html" : request.path();
         Matcher name = FILE.matcher(path);
         try (InputStream in = name.matches() ? ConsoleHandler.class.getResourceAsStream("/console" + path) : null) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.console;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
+import com.google.protobuf.ByteString;
+import io.lograft.broker.http.QueryParameters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,14 +18,9 @@ record ConsoleQueryParameters(Map<String, String> values) {
     /** Parses the part of a URL behind the question mark, or the body of a form. */
     static ConsoleQueryParameters parse(String raw) {
         Map<String, String> values = new HashMap<>();
-        for (String pair : raw.split("&", -1)) {
-            int equals = pair.indexOf('=');
-            if (equals > 0) {
-                values.put(
-                        pair.substring(0, equals),
-                        URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
-            }
-        }
+        QueryParameters.parse(ByteString.copyFromUtf8(raw))
+                .values()
+                .forEach((name, all) -> values.put(name, all.getLast().toStringUtf8()));
         return new ConsoleQueryParameters(values);
     }
 

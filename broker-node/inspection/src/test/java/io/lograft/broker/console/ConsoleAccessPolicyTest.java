@@ -3,6 +3,7 @@ package io.lograft.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.http.RequestOrigin;
 import io.lograft.broker.http.WebRequest;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -82,17 +83,16 @@ class ConsoleAccessPolicyTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "http://other.invalid", "http://localhost:8080", "http://localhost:74020"})
     void aChangeMustComeFromTheConsolesOwnPage(String origin) {
-        assertThat(OPEN.isFromConsole(remote("localhost:7402", "origin", origin)))
-                .isFalse();
-        assertThat(OPEN.isFromConsole(remote("localhost:7402", "origin", "http://localhost:7402")))
-                .isTrue();
+        assertThat(RequestOrigin.of(remote("localhost:7402", "origin", origin))).isEqualTo(RequestOrigin.OTHER_PAGE);
+        assertThat(RequestOrigin.of(remote("localhost:7402", "origin", "http://localhost:7402")))
+                .isEqualTo(RequestOrigin.OWN_PAGE);
     }
 
     @ParameterizedTest
-    @CsvSource({"cross-site, true", "same-site, true", "same-origin, false", "none, false"})
-    void theBrowserSaysWhetherAnotherPageAsks(String site, boolean isOther) {
-        assertThat(ConsoleAccessPolicy.isFromOtherPage(remote("localhost", "sec-fetch-site", site)))
-                .isEqualTo(isOther);
+    @CsvSource({"cross-site, OTHER_PAGE", "same-site, OTHER_PAGE", "same-origin, OWN_PAGE", "none, NO_PAGE"})
+    void theBrowserSaysWhetherAnotherPageAsks(String site, RequestOrigin origin) {
+        assertThat(RequestOrigin.of(remote("localhost", "sec-fetch-site", site)))
+                .isEqualTo(origin);
     }
 
     private static WebRequest remote(String host, String... headers) {
@@ -106,6 +106,6 @@ class ConsoleAccessPolicyTest {
         }
         WebRequest.Link link =
                 new WebRequest.Link(InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty());
-        return new WebRequest("GET", "/", "/", "", headers, ByteString.EMPTY, link);
+        return new WebRequest("GET", "/", headers, ByteString.EMPTY, link);
     }
 }

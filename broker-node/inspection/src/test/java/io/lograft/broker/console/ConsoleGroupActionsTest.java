@@ -23,7 +23,7 @@ class ConsoleGroupActionsTest {
                 .isInstanceOfSatisfying(
                         LograftException.class,
                         refused -> assertThat(
-                                        WebResponse.refusal(refused.code(), "").status())
+                                        WebResponse.refusal(refused.failure()).status())
                                 .isEqualTo(403));
     }
 }

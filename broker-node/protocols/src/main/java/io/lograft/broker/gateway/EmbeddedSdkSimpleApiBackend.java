@@ -14,6 +14,7 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
@@ -206,9 +207,11 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
             // An offset behind the start of an open transaction exists, and its reader waits for that transaction.
             long last = offset <= end ? end : highWatermark(partition);
             if (offset < logStart || offset > last) {
-                throw new LograftException(
-                        ErrorCode.OFFSET_OUT_OF_RANGE,
-                        "partition " + partition + " has offsets " + logStart + " to " + last + ", not " + offset);
+                String range =
+                        "partition " + partition + " has offsets " + logStart + " to " + last + ", not " + offset;
+                throw new LograftException(new Failure(ErrorCode.OFFSET_OUT_OF_RANGE, range)
+                        .withDetail(Failure.LOG_START_OFFSET, logStart)
+                        .withDetail(Failure.END_OFFSET, end));
             }
             long waitMs = offset < end ? Math.max(limits.waitMsMax(), ARRIVAL_MS_MAX) : limits.waitMsMax();
             if (waitMs == 0) {

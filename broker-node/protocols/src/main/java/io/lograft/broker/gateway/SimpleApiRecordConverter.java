@@ -17,11 +17,11 @@ import java.time.Instant;
  * Converts between the SDK's records and the protobuf records of the simple API, the gRPC API in which the broker
  * produces and consumes on a client's behalf. Pure.
  */
-final class SimpleApiRecordConverter {
+public final class SimpleApiRecordConverter {
     private SimpleApiRecordConverter() {}
 
     /** Converts a validated request to a producer record. */
-    static ProducerRecord toSdk(PublishOneRequest request) {
+    public static ProducerRecord toSdk(PublishOneRequest request) {
         ProducerRecord record = toSdk(request.getTopic(), request.getRecord());
         return request.hasPartition() ? record.withPartition(request.getPartition()) : record;
     }

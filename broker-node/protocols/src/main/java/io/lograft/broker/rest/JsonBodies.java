@@ -12,6 +12,8 @@ import io.lograft.broker.http.WebResponse;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.util.function.Consumer;
 
 /**
  * Reads and writes the REST API's JSON as a stream of tokens, so that a body takes no more memory than its records.
@@ -33,7 +35,7 @@ final class JsonBodies {
         void write(JsonGenerator json) throws IOException;
     }
 
-    /** Reads one JSON value, from its first token on. */
+    /** Reads JSON from the parser's current position on. */
     interface Reading {
         void read(JsonParser json) throws IOException;
     }
@@ -57,7 +59,7 @@ final class JsonBodies {
 
     /** Reads a body that is one JSON object. Throws {@link RequestFailedException} with the place of a mistake. */
     static void readObject(ByteString body, Reading reading) {
-        try (JsonParser json = FACTORY.createParser(body.newInput())) {
+        read(body, json -> {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw RestErrorException.invalid("the body is not a JSON object");
             }
@@ -65,6 +67,72 @@ final class JsonBodies {
             if (json.nextToken() != null) {
                 throw RestErrorException.invalid("the body has more than one JSON value");
             }
+        });
+    }
+
+    /**
+     * Passes on each JSON value of a body, or its elements if it is an array. Throws {@link RequestFailedException} with
+     * the place of a mistake.
+     */
+    static void readElements(ByteString body, Consumer<ByteString> onElement) {
+        read(body, json -> {
+            while (json.nextToken() != null) {
+                if (json.currentToken() == JsonToken.START_ARRAY) {
+                    while (json.nextToken() != JsonToken.END_ARRAY) {
+                        onElement.accept(bytesOf(json, body));
+                    }
+                } else {
+                    onElement.accept(bytesOf(json, body));
+                }
+            }
+        });
+    }
+
+    /** Returns the current value byte for byte, so that no number loses a digit, and moves to its end. */
+    static ByteString bytesOf(JsonParser json, ByteString body) throws IOException {
+        int start = (int) json.currentTokenLocation().getByteOffset();
+        if (json.currentToken().isNumeric()) {
+            // Outside of arrays and objects, the parser has also read the space that ends a number.
+            return body.substring(start, start + json.getTextLength());
+        }
+        json.skipChildren().finishToken();
+        return body.substring(start, (int) json.currentLocation().getByteOffset());
+    }
+
+    /**
+     * Returns the current value as Confluent's proxy writes it, and moves to its end. Spaces, escapes and the spelling
+     * of numbers then no longer depend on the sender's library. A number that a double cannot hold stays as it was
+     * sent, so that two different keys never become one.
+     */
+    static ByteString compact(JsonParser json) throws IOException {
+        ByteString.Output bytes = ByteString.newOutput();
+        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+            int depth = 0;
+            do {
+                JsonToken token = json.currentToken();
+                if (token == JsonToken.VALUE_NUMBER_FLOAT) {
+                    out.writeNumber(asDouble(json.getText()));
+                } else {
+                    out.copyCurrentEvent(json);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && json.nextToken() != null);
+        }
+        return bytes.toByteString();
+    }
+
+    private static String asDouble(String number) {
+        String rewritten = Double.toString(Double.parseDouble(number));
+        try {
+            return new BigDecimal(rewritten).compareTo(new BigDecimal(number)) == 0 ? rewritten : number;
+        } catch (NumberFormatException beyondRange) {
+            return number;
+        }
+    }
+
+    private static void read(ByteString body, Reading reading) {
+        try (JsonParser json = FACTORY.createParser(body.newInput())) {
+            reading.read(json);
         } catch (JsonProcessingException malformed) {
             JsonLocation place = malformed.getLocation();
             throw RestErrorException.invalid("the body is malformed"

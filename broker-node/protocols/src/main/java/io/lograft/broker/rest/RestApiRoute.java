@@ -1,22 +1,30 @@
 package io.lograft.broker.rest;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** The endpoints of the REST API, each with its HTTP method, path and query parameters. Pure. */
 enum RestApiRoute {
+    ROOT("Root", "GET", "/", ""),
     DESCRIBE_API("DescribeApi", "GET", "/openapi.json", ""),
     LIST_TOPICS("ListTopics", "GET", "/topics", ""),
-    WRITE_BATCH("WriteBatch", "POST", "/topics/{topic}", "producer sequence"),
+    DESCRIBE_TOPIC("DescribeTopic", "GET", "/topics/{topic}", ""),
+    WRITE_BATCH("WriteBatch", "POST", "/topics/{topic}", RestWriteEndpoints.PARAMETERS),
     WRITE_BODY(
             "WriteBody",
             "POST",
             "/topics/{topic}/records",
-            "key partition header timestamp deliver_at split producer sequence"),
-    READ("Read", "GET", "/topics/{topic}/partitions/{partition}/records", "offset timeout max_bytes max_records"),
-    RECEIVE("Receive", "POST", "/queues/{queue}/receive", "topic timeout"),
+            "key partition header keep_header timestamp deliver_at split " + RestWriteEndpoints.PARAMETERS),
+    LIST_PARTITIONS("ListPartitions", "GET", "/topics/{topic}/partitions", ""),
+    DESCRIBE_PARTITION("DescribePartition", "GET", "/topics/{topic}/partitions/{partition}", ""),
+    WRITE_PARTITION_BATCH(
+            "WritePartitionBatch", "POST", "/topics/{topic}/partitions/{partition}", RestWriteEndpoints.PARAMETERS),
+    DESCRIBE_OFFSETS("DescribeOffsets", "GET", "/topics/{topic}/partitions/{partition}/offsets", ""),
+    READ(
+            "Read",
+            "GET",
+            "/topics/{topic}/partitions/{partition}/records",
+            "offset timeout max_bytes max_records format"),
+    RECEIVE("Receive", "POST", "/queues/{queue}/receive", "topic timeout format"),
     SETTLE("Settle", "POST", "/queues/{queue}/settle", "receipt action pause_ms reason");
 
     private final String label;
@@ -49,21 +57,8 @@ enum RestApiRoute {
         return parameters.isEmpty() ? Set.of() : Set.of(parameters.split(" "));
     }
 
-    /** Returns the values of the path variables, or empty if the path does not match. */
-    Optional<List<String>> match(String rawPath) {
-        String[] wanted = path.split("/", -1);
-        String[] given = rawPath.split("/", -1);
-        if (wanted.length != given.length) {
-            return Optional.empty();
-        }
-        List<String> variables = new ArrayList<>();
-        for (int i = 0; i < wanted.length; i++) {
-            if (wanted[i].startsWith("{") && !given[i].isEmpty()) {
-                variables.add(RestParameters.pathPart(given[i]));
-            } else if (!wanted[i].equals(given[i])) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(variables);
+    /** Returns true for the route of webhooks, whose senders add parameters of their own to the address. */
+    boolean ignoresForeignParameters() {
+        return this == WRITE_BODY;
     }
 }

@@ -20,17 +20,21 @@ import java.util.Base64;
 final class RestBatchBodyParser {
     private final ByteString body;
     private final RestEmbeddedFormat format;
+    private final PublishOneRequest shared;
     private final JsonParser json;
 
-    private RestBatchBodyParser(ByteString body, RestEmbeddedFormat format, JsonParser json) {
+    private RestBatchBodyParser(ByteString body, RestEmbeddedFormat format, PublishOneRequest shared, JsonParser json) {
         this.body = body;
         this.format = format;
+        this.shared = shared;
         this.json = json;
     }
 
-    static void read(ByteString posted, RestEmbeddedFormat format, RestProduceRecords records) {
+    /** {@code shared} has the fields that the request's address gives to every record that lacks them. */
+    static void read(
+            ByteString posted, RestEmbeddedFormat format, PublishOneRequest shared, RestProduceRecords records) {
         ByteString body = JsonBodies.withoutByteOrderMark(posted);
-        JsonBodies.readObject(body, json -> new RestBatchBodyParser(body, format, json).readAll(records));
+        JsonBodies.readObject(body, json -> new RestBatchBodyParser(body, format, shared, json).readAll(records));
     }
 
     private void readAll(RestProduceRecords records) throws IOException {
@@ -56,18 +60,22 @@ final class RestBatchBodyParser {
 
     private PublishOneRequest.Builder record() throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
-        PublishOneRequest.Builder request = PublishOneRequest.newBuilder();
+        PublishOneRequest.Builder request = shared.toBuilder();
         NewRecord.Builder record = request.getRecordBuilder();
         for (String field = nextField(); field != null; field = nextField()) {
             switch (field) {
-                case "key" -> record.setKey(payload());
-                case "value" -> record.setValue(payload());
+                case "key" -> record.setKey(format == RestEmbeddedFormat.BINARY ? base64() : JsonBodies.compact(json));
+                case "value" ->
+                    record.setValue(format == RestEmbeddedFormat.BINARY ? base64() : JsonBodies.bytesOf(json, body));
                 case "partition" -> request.setPartition((int) number(Integer.MAX_VALUE));
                 case "timestamp" -> record.setTimestampMs(number(Long.MAX_VALUE));
                 case "deliver_at" -> record.setDeliverAtMs(number(Long.MAX_VALUE));
                 case "headers" -> readHeaders(record);
                 default -> throw unknown("key, value, partition, headers, timestamp and deliver_at");
             }
+        }
+        if (shared.hasPartition() && request.getPartition() != shared.getPartition()) {
+            throw invalid("names another partition than the address");
         }
         return request;
     }
@@ -97,16 +105,6 @@ final class RestBatchBodyParser {
             throw invalid("has no key");
         }
         return header;
-    }
-
-    /** JSON is stored byte for byte, so no number loses a digit. */
-    private ByteString payload() throws IOException {
-        if (format == RestEmbeddedFormat.BINARY) {
-            return base64();
-        }
-        int start = (int) json.currentTokenLocation().getByteOffset();
-        json.skipChildren().finishToken();
-        return body.substring(start, (int) json.currentLocation().getByteOffset());
     }
 
     private ByteString base64() throws IOException {

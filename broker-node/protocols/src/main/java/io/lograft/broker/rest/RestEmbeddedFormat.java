@@ -2,7 +2,6 @@ package io.lograft.broker.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
-import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.LogRecord;
 import java.io.IOException;
@@ -19,7 +18,12 @@ enum RestEmbeddedFormat {
     /** Keys and values are JSON themselves, and the values of headers are text. */
     JSON("application/vnd.kafka.json.v2+json"),
     /** Keys, values and header values are Base64. */
-    BINARY("application/vnd.kafka.binary.v2+json");
+    BINARY("application/vnd.kafka.binary.v2+json"),
+    /** Only for reading: keys and values are strings, even if they look like JSON. Confluent's proxy does not have it. */
+    TEXT("application/json");
+
+    /** The type of a batch that names no format. Confluent's proxy reads it as Base64. */
+    private static final String WITHOUT_FORMAT = "application/vnd.kafka.v2+json";
 
     private static final int BYTES_PER_CONTROL = 5;
 
@@ -33,14 +37,12 @@ enum RestEmbeddedFormat {
         return mediaType;
     }
 
-    /** Confluent's proxy reads plain {@code application/json} as Base64, and people mean JSON by it. So it is refused. */
-    static RestEmbeddedFormat ofContent(String contentType) {
-        return namedIn(contentType)
-                .orElseThrow(() -> RestErrorException.withStatus(
-                        415,
-                        ErrorCode.INVALID_REQUEST,
-                        "Content-Type must be " + JSON.mediaType + " or " + BINARY.mediaType
-                                + "; to write the body as it is, post it to /topics/TOPIC/records"));
+    /**
+     * Returns the format of a batch with this media type. Plain {@code application/json} has none, because Confluent's
+     * proxy reads it as Base64, and people mean JSON by it.
+     */
+    static Optional<RestEmbeddedFormat> ofBatch(String mediaType) {
+        return mediaType.equals(WITHOUT_FORMAT) ? Optional.of(BINARY) : namedIn(mediaType);
     }
 
     static RestEmbeddedFormat ofAccepted(String accept) {
@@ -48,7 +50,7 @@ enum RestEmbeddedFormat {
     }
 
     private static Optional<RestEmbeddedFormat> namedIn(String header) {
-        return Stream.of(values())
+        return Stream.of(JSON, BINARY)
                 .filter(format -> header.toLowerCase(Locale.ROOT).contains(format.mediaType))
                 .findFirst();
     }
@@ -104,11 +106,11 @@ enum RestEmbeddedFormat {
     private void writeString(JsonGenerator json, String name, ByteString bytes) throws IOException {
         if (bytes == null) {
             json.writeNullField(name);
-        } else if (this == JSON && isText(bytes)) {
+        } else if (this != BINARY && isText(bytes)) {
             json.writeStringField(name, bytes.toStringUtf8());
         } else {
             json.writeStringField(name, Base64.getEncoder().encodeToString(bytes.toByteArray()));
-            if (this == JSON) {
+            if (this != BINARY) {
                 json.writeStringField(name + "_format", "binary");
             }
         }

@@ -2,6 +2,7 @@ package io.lograft.broker.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.http.HttpFailures;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.model.ErrorCode;
@@ -12,36 +13,24 @@ import java.util.List;
 
 /** A failure as the REST API reports it: an HTTP status, and a JSON body with advice for users of HTTP. */
 record RestErrorException(Failure failure) implements FailedResult {
-    /** The detail with a status that the error code does not imply. */
-    private static final String STATUS = "http_status";
+    /** The detail with the position of a refused record in its request, counted from 0. */
+    static final String RECORD = "record";
 
-    RestErrorException(int status, ErrorCode code, String message) {
-        this(new Failure(code, message).withDetail(STATUS, status));
-    }
-
-    /** Returns the exception that ends a request with this status. */
-    static RequestFailedException withStatus(int status, ErrorCode code, String message) {
-        return new RequestFailedException(new RestErrorException(status, code, message).failure());
-    }
+    private static final List<String> NUMBER_FIELDS = List.of(
+            RECORD, Failure.DAMAGED_OFFSET, Failure.DAMAGED_END_OFFSET, Failure.LOG_START_OFFSET, Failure.END_OFFSET);
 
     static RequestFailedException invalid(String message) {
         return new RequestFailedException(ErrorCode.INVALID_REQUEST, message);
     }
 
     int status() {
-        return failure.detail(STATUS).map(Integer::parseInt).orElseGet(() -> statusOf(code()));
-    }
-
-    /** Log shippers repeat a request after 503, and not after 400. */
-    private static int statusOf(ErrorCode code) {
-        return switch (code) {
-            case UNAUTHENTICATED -> 401;
-            case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_GROUP -> 404;
+        return HttpFailures.ownStatus(failure).orElseGet(() -> switch (code()) {
+            case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_GROUP, UNKNOWN_SCHEMA -> 404;
             case LEASE_LOST, TOPIC_READ_ONLY, OUT_OF_ORDER_SEQUENCE -> 409;
             case RECORD_TOO_LARGE -> 413;
             case INTERNAL, RECORDS_DAMAGED -> 500;
-            default -> code.isDenial() ? 403 : code.isRetriable() ? 503 : 400;
-        };
+            default -> HttpFailures.status(failure);
+        });
     }
 
     @Override
@@ -51,8 +40,7 @@ record RestErrorException(Failure failure) implements FailedResult {
             case RESEND_RECORDS ->
                 NamedProducerFailureTracker.advise(failure, "repeat the same request once the cause is gone")
                         .message();
-            case PROVIDE_CREDENTIALS -> failure.reason() + "; send an Authorization header over HTTPS";
-            case NONE, START_BROKER -> failure.message();
+            case NONE, START_BROKER, PROVIDE_CREDENTIALS -> HttpFailures.message(failure);
         };
     }
 
@@ -66,7 +54,7 @@ record RestErrorException(Failure failure) implements FailedResult {
         if (!failure.limit().isEmpty()) {
             json.writeStringField("limit", failure.limit());
         }
-        for (String name : List.of(Failure.DAMAGED_OFFSET, Failure.DAMAGED_END_OFFSET)) {
+        for (String name : NUMBER_FIELDS) {
             if (failure.details().containsKey(name)) {
                 json.writeNumberField(name, Long.parseLong(failure.details().get(name)));
             }
@@ -86,8 +74,6 @@ record RestErrorException(Failure failure) implements FailedResult {
             writeFields(json);
             json.writeEndObject();
         });
-        return status() == 401
-                ? response.with("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"")
-                : response;
+        return response.withChallenge();
     }
 }

@@ -1,17 +1,16 @@
 package io.lograft.broker.rest;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.http.QueryParameters;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import java.io.IOException;
-import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,8 +18,8 @@ import java.util.TreeSet;
 
 /**
  * The parameters of one REST API request. An unknown parameter is rejected, because ignoring a misspelt {@code key} or
- * {@code sequence} would change what is written. Invalid parameters cause a {@link RequestFailedException}. Not
- * thread-safe.
+ * {@code sequence} would change what is written. The route of webhooks rejects only those that look misspelt. Invalid
+ * parameters cause a {@link RequestFailedException}. Not thread-safe.
  */
 final class RestParameters {
     private static final int VALUES_MAX = 1_000;
@@ -28,24 +27,33 @@ final class RestParameters {
     private final Set<String> known;
     private final Map<String, List<ByteString>> values = new HashMap<>();
 
-    RestParameters(Set<String> known, String query) {
-        this.known = known;
-        for (String pair : query.split("&", -1)) {
-            String[] parts = pair.split("=", 2);
-            if (!pair.isEmpty()) {
-                add(decoded(parts[0]).toStringUtf8(), decoded(parts.length > 1 ? parts[1] : ""));
+    RestParameters(RestApiRoute route, QueryParameters query) {
+        this.known = route.parameters();
+        query.values().forEach((name, all) -> {
+            if (!route.ignoresForeignParameters() || known.stream().anyMatch(own -> resembles(name, own))) {
+                all.forEach(value -> add(name, value));
             }
+        });
+    }
+
+    /** Returns true if the names differ, apart from their case, by at most one character or one swap of two. */
+    private static boolean resembles(String given, String own) {
+        String name = given.toLowerCase(Locale.ROOT);
+        int shorter = Math.min(name.length(), own.length());
+        int same = 0;
+        while (same < shorter && name.charAt(same) == own.charAt(same)) {
+            same++;
         }
-    }
-
-    /** In a path, a plus sign is not a space. */
-    static String pathPart(String raw) {
-        return decoded(raw.replace("+", "%2B")).toStringUtf8();
-    }
-
-    /** A key may be any bytes, so each escape is one byte. The port has refused malformed escapes. */
-    private static ByteString decoded(String raw) {
-        return ByteString.copyFrom(URLDecoder.decode(raw, ISO_8859_1), ISO_8859_1);
+        int sameAtEnd = 0;
+        while (same + sameAtEnd < shorter
+                && name.charAt(name.length() - 1 - sameAtEnd) == own.charAt(own.length() - 1 - sameAtEnd)) {
+            sameAtEnd++;
+        }
+        String sent = name.substring(same, name.length() - sameAtEnd);
+        String meant = own.substring(same, own.length() - sameAtEnd);
+        return (sent.length() <= 1 && meant.length() <= 1)
+                || (sent.length() == 2
+                        && new StringBuilder(sent).reverse().toString().equals(meant));
     }
 
     /** Adds the fields of a JSON object, if the body is not empty. */
@@ -104,6 +112,20 @@ final class RestParameters {
 
     Optional<String> text(String name) {
         return bytes(name).map(ByteString::toStringUtf8);
+    }
+
+    /** Returns the constant that a parameter names in lower case. */
+    <E extends Enum<E>> Optional<E> choice(String name, Class<E> type) {
+        List<E> constants = List.of(type.getEnumConstants());
+        List<String> words = constants.stream()
+                .map(constant -> constant.name().toLowerCase(Locale.ROOT))
+                .toList();
+        return text(name).map(word -> {
+            if (!words.contains(word)) {
+                throw RestErrorException.invalid(name + " must be one of " + String.join(", ", words));
+            }
+            return constants.get(words.indexOf(word));
+        });
     }
 
     Optional<Long> number(String name, long min, long max) {

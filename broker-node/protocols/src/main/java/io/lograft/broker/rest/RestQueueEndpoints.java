@@ -20,11 +20,11 @@ final class RestQueueEndpoints {
     static WebResponse receive(RestRequestContext call) {
         RestParameters given = call.parameters();
         given.addFieldsOf(call.request().content());
-        ReceiveOneRequest.Builder request = ReceiveOneRequest.newBuilder()
-                .setQueue(call.name())
-                .setMaxWaitMs(given.number("timeout", 1, RestRecordReader.WAIT_MS_MAX)
-                        .orElse(0L)
-                        .intValue());
+        RestEmbeddedFormat format = call.acceptedFormat();
+        ReceiveOneRequest.Builder request = ReceiveOneRequest.newBuilder().setQueue(call.name());
+        // In the simple API, 0 stands for the default wait. The shortest wait still asks each leader once.
+        given.number("timeout", 0, RestRecordReader.WAIT_MS_MAX)
+                .ifPresent(waitMs -> request.setMaxWaitMs(Math.max(1, waitMs.intValue())));
         given.all("topic").forEach(topic -> request.addTopics(topic.toStringUtf8()));
         ReceiveOneResponse received = call.invoke(LogServiceGrpc.getReceiveOneMethod(), request.build());
         if (!received.hasRecord()) {
@@ -37,7 +37,7 @@ final class RestQueueEndpoints {
             json.writeStringField("receipt", received.getReceipt());
             json.writeNumberField("attempt", received.getAttempt());
             json.writeFieldName("record");
-            call.render(json, received.getRecord());
+            call.render(json, format, received.getRecord());
             json.writeEndObject();
         });
     }

@@ -2,49 +2,115 @@ package io.lograft.broker.rest;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.http.HttpFailures;
+import io.lograft.broker.http.WebRequest;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Parses the body of a REST produce request that is one raw record value, or one value per line. The query parameters
- * supply the other fields. Pure.
+ * Parses the body of a REST produce request that is one raw record value, or is split into values. The query parameters
+ * and the request's headers supply the other fields. Pure.
  */
 final class RestRawBodyParser {
+    private static final Pattern JSON_LINES_TYPE = Pattern.compile("application/(x-)?(ndjson|jsonl|json-?lines)");
+    private static final Pattern JSON_TYPE = Pattern.compile("application/(.+\\+)?json");
+
+    /**
+     * How files of gzip, zstd, lz4, xz, zip and snappy begin, and text in UTF-16. Other bytes are no sign of a wrong file,
+     * because logs contain zeros and text in other character sets.
+     */
+    private static final List<ByteString> NOT_LINES = Stream.of(
+                    "1f8b08", "28b52ffd", "04224d18", "fd377a585a00", "504b0304", "ff060000734e", "fffe", "feff")
+            .map(ByteString::fromHex)
+            .toList();
+
+    /** The values of the parameter {@code split}. */
+    private enum Split {
+        NONE,
+        LINES,
+        ELEMENTS,
+        /** Follows the content type. */
+        AUTO
+    }
+
     private RestRawBodyParser() {}
 
-    static void read(ByteString body, RestParameters parameters, RestProduceRecords records) {
-        PublishOneRequest shared = withoutValue(parameters);
-        String split = parameters.text("split").orElse("none");
-        switch (split) {
-            case "none" -> records.add(withValue(shared, body));
-            case "lines" -> readLines(JsonBodies.withoutByteOrderMark(body), shared, records);
-            default -> throw RestErrorException.invalid("split is either lines or none");
+    static void read(WebRequest request, RestParameters parameters, RestProduceRecords records) {
+        PublishOneRequest shared = withoutValue(request, parameters);
+        String type = request.mediaType();
+        Split asked = parameters.choice("split", Split.class).orElse(Split.NONE);
+        Optional<RestEmbeddedFormat> batch = RestEmbeddedFormat.ofBatch(type).filter(format -> asked == Split.AUTO);
+        Split split = asked == Split.AUTO ? splitOf(type) : asked;
+        ByteString text = JsonBodies.withoutByteOrderMark(request.content());
+        if (batch.isPresent()) {
+            RestBatchBodyParser.read(text, batch.get(), shared, records);
+        } else if (split == Split.LINES) {
+            readLines(text, type, shared, records);
+        } else if (split == Split.ELEMENTS) {
+            JsonBodies.readElements(text, element -> records.add(withValue(shared, element)));
+        } else {
+            records.add(withValue(shared, request.content()));
+        }
+        // Each record gets a copy of these, so a small body with a long key could otherwise write gigabytes.
+        if ((long) shared.getSerializedSize() * records.size() > RestApi.BODY_BYTES_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.RECORD_TOO_LARGE,
+                    "the keys and headers of all records may have " + RestApi.BODY_BYTES_MAX + " bytes together");
         }
     }
 
-    private static void readLines(ByteString body, PublishOneRequest shared, RestProduceRecords records) {
-        // Each record gets a copy of these, so a small body with a long key could otherwise write gigabytes.
-        long sharedBytes = 0;
+    private static Split splitOf(String mediaType) {
+        if (JSON_LINES_TYPE.matcher(mediaType).matches()) {
+            return Split.LINES;
+        }
+        return JSON_TYPE.matcher(mediaType).matches() ? Split.ELEMENTS : Split.NONE;
+    }
+
+    private static void readLines(ByteString body, String type, PublishOneRequest shared, RestProduceRecords records) {
+        boolean isBinary = NOT_LINES.stream().anyMatch(body::startsWith);
+        // One such line at the beginning of a batch must not stop a shipper, so only the binary lines are then refused.
+        if (isBinary && !records.skipsRefused()) {
+            throw HttpFailures.refusal(
+                    415,
+                    "the body is compressed or UTF-16, not lines of text; send a .gz file with Content-Encoding: gzip");
+        }
+        boolean ignoresBlank = JSON_LINES_TYPE.matcher(type).matches();
+        ByteString.ByteIterator bytes = body.iterator();
         for (int start = 0; start < body.size(); ) {
             int end = start;
-            while (end < body.size() && body.byteAt(end) != '\n') {
+            while (bytes.hasNext() && bytes.nextByte() != '\n') {
                 end++;
             }
             boolean hasReturn = end > start && body.byteAt(end - 1) == '\r';
-            records.add(withValue(shared, body.substring(start, hasReturn ? end - 1 : end)));
+            ByteString line = body.substring(start, hasReturn ? end - 1 : end);
             start = end + 1;
-            sharedBytes += shared.getSerializedSize();
-            if (sharedBytes > RestApi.BODY_BYTES_MAX) {
-                throw new RequestFailedException(
-                        ErrorCode.RECORD_TOO_LARGE,
-                        "the keys and headers of all lines may have " + RestApi.BODY_BYTES_MAX + " bytes together");
+            if (ignoresBlank && isBlank(line)) {
+                continue;
+            }
+            records.add(withValue(shared, line));
+            if (isBinary && (!line.isValidUtf8() || line.toStringUtf8().indexOf(0) >= 0)) {
+                records.refuse(records.size() - 1, new Failure(ErrorCode.INVALID_REQUEST, "it is not a line of text"));
             }
         }
     }
 
-    private static PublishOneRequest withoutValue(RestParameters parameters) {
+    private static boolean isBlank(ByteString line) {
+        for (ByteString.ByteIterator bytes = line.iterator(); bytes.hasNext(); ) {
+            if (!Character.isWhitespace(bytes.nextByte())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static PublishOneRequest withoutValue(WebRequest posted, RestParameters parameters) {
         PublishOneRequest.Builder request = PublishOneRequest.newBuilder();
         NewRecord.Builder record = request.getRecordBuilder();
         parameters.bytes("key").ifPresent(record::setKey);
@@ -52,6 +118,7 @@ final class RestRawBodyParser {
         parameters.number("timestamp", 0, Long.MAX_VALUE).ifPresent(record::setTimestampMs);
         parameters.number("deliver_at", 0, Long.MAX_VALUE).ifPresent(record::setDeliverAtMs);
         parameters.all("header").forEach(header -> record.addHeaders(header(header)));
+        record.addAllHeaders(RestKeptHeaders.of(posted, parameters));
         return request.build();
     }
 

@@ -1,7 +1,9 @@
 package io.lograft.broker.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishOneRequest;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Produces the records of a REST produce request, by sending them in batches on one gRPC {@code PublishBatch} stream,
@@ -39,73 +42,117 @@ record RestRecordWriter(String producer, long firstSequence) {
         return new RestRecordWriter(producer, sequence.orElse(0L));
     }
 
-    /** The result of each record, in their order. */
-    List<PublishResponse> write(RestRequestContext call, List<PublishOneRequest> records) {
-        if (records.isEmpty()) {
-            throw RestErrorException.invalid("the body has no records");
+    /** Writes the records that are not refused. The status is 200 only if each is committed or skipped. */
+    WebResponse write(RestRequestContext call, RestProduceRecords records) {
+        int[] sent = records.accepted();
+        List<PublishResponse> answers = sent.length == 0
+                ? List.of()
+                : call.stream(LogServiceGrpc.getPublishBatchMethod(), batches(records, sent)).stream()
+                        .flatMap(batch -> batch.getResultsList().stream())
+                        .toList();
+        PublishResponse[] results = new PublishResponse[records.size()];
+        List<RestErrorException> failures = new ArrayList<>();
+        for (int at = 0; at < sent.length; at++) {
+            PublishResponse result = answers.get(at);
+            results[sent[at]] = result;
+            if (result.hasFailure() && records.skipsRefused() && isOfRecord(refusal(result))) {
+                records.refuse(sent[at], refusal(result).failure());
+            } else if (result.hasFailure()) {
+                failures.add(refusal(result));
+            }
         }
-        return call.stream(LogServiceGrpc.getPublishBatchMethod(), batches(records)).stream()
-                .flatMap(batch -> batch.getResultsList().stream())
-                .toList();
+        // A retriable failure has priority, or its record would be lost.
+        Optional<RestErrorException> failure =
+                failures.stream().max(Comparator.comparing(refusal -> refusal.status() == 503));
+        if (failure.isPresent() && answers.stream().allMatch(PublishResponse::hasFailure)) {
+            throw new RequestFailedException(failure.get().failure());
+        }
+        WebResponse response = response(records, results, failure);
+        return failure.map(first -> response.reporting(first.failure())).orElse(response);
     }
 
-    private List<PublishBatchRequest> batches(List<PublishOneRequest> records) {
+    /** A refused record keeps its sequence, so that a repeated request numbers the others in the same way. */
+    private List<PublishBatchRequest> batches(RestProduceRecords records, int[] indexes) {
         List<PublishBatchRequest> batches = new ArrayList<>();
-        for (int next = 0; next < records.size(); ) {
+        for (int next = 0; next < indexes.length; ) {
+            int first = indexes[next];
             PublishBatchRequest.Builder batch = PublishBatchRequest.newBuilder()
                     .setProducerName(producer)
-                    .setFirstSequence(producer.isEmpty() ? 0 : firstSequence + next);
+                    .setFirstSequence(producer.isEmpty() ? 0 : firstSequence + first);
             int bytes = 0;
-            while (next < records.size() && batch.getRecordsCount() < BATCH_RECORDS && bytes < BATCH_BYTES) {
-                bytes += records.get(next).getSerializedSize();
-                batch.addRecords(records.get(next++));
+            while (next < indexes.length
+                    && batch.getRecordsCount() < BATCH_RECORDS
+                    && bytes < BATCH_BYTES
+                    && (producer.isEmpty() || indexes[next] == first + batch.getRecordsCount())) {
+                PublishOneRequest record = records.get(indexes[next++]);
+                bytes += record.getSerializedSize();
+                batch.addRecords(record);
             }
             batches.add(batch.build());
         }
         return batches;
     }
 
-    /**
-     * Returns the failure that determines the HTTP status. A retriable one has priority, or its record would be lost.
-     */
-    static Optional<RestErrorException> failureOf(List<PublishResponse> results) {
-        return results.stream()
-                .filter(PublishResponse::hasFailure)
-                .map(RestRecordWriter::refusal)
-                .max(Comparator.comparing(refusal -> refusal.status() == 503));
+    /** A leader may refuse a record that has passed the validation here, if its settings or its clock differ. */
+    private static boolean isOfRecord(RestErrorException refusal) {
+        return switch (refusal.code()) {
+            case RECORD_TOO_LARGE, INVALID_TIMESTAMP, INVALID_REQUEST ->
+                refusal.failure().remedy() == Failure.Remedy.NONE;
+            default -> false;
+        };
     }
 
     private static RestErrorException refusal(PublishResponse failed) {
         return new RestErrorException(ErrorCodes.read(failed.getFailure()));
     }
 
-    /** Has status 200 only if every record is committed. Otherwise it lists those that are, if there are any. */
-    WebResponse response(List<PublishResponse> results, Optional<RestErrorException> failure) {
-        if (results.stream().allMatch(PublishResponse::hasFailure)) {
-            return failure.orElseThrow().response();
-        }
+    /** {@code results} has null for the records that were not sent. */
+    private WebResponse response(
+            RestProduceRecords records, PublishResponse[] results, Optional<RestErrorException> failure) {
         return JsonBodies.response(failure.map(RestErrorException::status).orElse(200), json -> {
             json.writeStartObject();
             if (failure.isPresent()) {
                 failure.get().writeFields(json);
-            } else if (!producer.isEmpty()) {
-                json.writeNumberField("next_sequence", firstSequence + results.size());
+            } else {
+                writeCounts(json, records, results);
             }
             json.writeArrayFieldStart("offsets");
-            for (PublishResponse result : results) {
-                write(json, result);
+            for (int index = 0; index < results.length; index++) {
+                write(json, results[index], records.refusalOf(index));
             }
             json.writeEndArray();
             json.writeEndObject();
         });
     }
 
-    private static void write(JsonGenerator json, PublishResponse result) throws IOException {
+    private void writeCounts(JsonGenerator json, RestProduceRecords records, PublishResponse[] results)
+            throws IOException {
+        if (!producer.isEmpty()) {
+            json.writeNumberField("next_sequence", firstSequence + results.length);
+            json.writeNumberField(
+                    "duplicates",
+                    Stream.of(results)
+                            .filter(result -> result != null && result.getDuplicate())
+                            .count());
+        }
+        if (records.skipsRefused()) {
+            List<Failure> skipped = records.allRefusals();
+            json.writeNumberField("skipped", skipped.size());
+            if (!skipped.isEmpty()) {
+                json.writeStringField("skip_reason", skipped.getFirst().message());
+            }
+        }
+    }
+
+    private static void write(JsonGenerator json, PublishResponse result, Optional<Failure> skipped)
+            throws IOException {
         json.writeStartObject();
-        if (result.hasFailure()) {
+        if (skipped.isPresent() || result.hasFailure()) {
             json.writeNullField("partition");
             json.writeNullField("offset");
-            refusal(result).writeCode(json);
+            skipped.map(RestErrorException::new)
+                    .orElseGet(() -> refusal(result))
+                    .writeCode(json);
         } else {
             json.writeNumberField("partition", result.getPartition());
             json.writeNumberField("offset", result.getOffset());

@@ -10,6 +10,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.LogRecord;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
@@ -34,12 +35,20 @@ record RestRequestContext(
         return variables.getFirst();
     }
 
-    RestEmbeddedFormat acceptedFormat() {
-        return RestEmbeddedFormat.ofAccepted(String.join(",", request.values("Accept")));
+    /** The partition that the path names, if the route has one. */
+    Optional<Integer> partition() {
+        return variables.stream().skip(1).findFirst().map(text ->
+                (int) RestParameters.number("partition", text, 0, Integer.MAX_VALUE));
     }
 
-    /** Writes a record in the accepted format. Compression lets other clients write far larger ones than a response may have. */
-    void render(JsonGenerator json, LogRecord record) throws IOException {
+    RestEmbeddedFormat acceptedFormat() {
+        return parameters
+                .choice("format", RestEmbeddedFormat.class)
+                .orElseGet(() -> RestEmbeddedFormat.ofAccepted(String.join(",", request.values("Accept"))));
+    }
+
+    /** Writes a record. Compression lets other clients write far larger ones than a response may have. */
+    void render(JsonGenerator json, RestEmbeddedFormat format, LogRecord record) throws IOException {
         if (record.getSerializedSize() > RestApi.RENDERED_BYTES_MAX) {
             throw new RequestFailedException(
                     ErrorCode.RECORD_TOO_LARGE,
@@ -49,7 +58,7 @@ record RestRequestContext(
                             + "; read it with another client");
         }
         memory.accept(COPIES_IN_RESPONSE * record.getSerializedSize());
-        acceptedFormat().write(json, record);
+        format.write(json, record);
     }
 
     <Q, R> R invoke(MethodDescriptor<Q, R> method, Q message) {

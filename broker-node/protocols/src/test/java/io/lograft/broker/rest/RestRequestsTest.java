@@ -8,15 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.BrokerAuthorizer;
-import io.lograft.broker.access.CallerIdentity;
-import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.api.access.InProcessGrpcInvoker;
-import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
@@ -24,21 +16,13 @@ import io.lograft.proto.v1.PublishBatchResponse;
 import io.lograft.proto.v1.ReceiveOneRequest;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.WorkAction;
-import java.net.InetAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,27 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The routes before a scripted simple API. Every response is also compared with the OpenAPI file. */
-final class RestRequestsTest {
-    private static final String JSON = "Content-Type: " + RestEmbeddedFormat.JSON.mediaType();
-    private static final String BINARY = "Content-Type: " + RestEmbeddedFormat.BINARY.mediaType();
-    private static final String READ = "GET /topics/t/partitions/0/records?offset=0";
-
-    private final ClusterImage image = ClusterImage.empty().apply(1, List.of());
-    private final BrokerAuthorizer authorizer =
-            new BrokerAuthorizer(SecurityMode.OPEN, Set.of(), () -> image, line -> {}, Clock.SYSTEM);
-    private final BrokerResourcePools budgets = BrokerResourcePools.ofHeap(256 << 20);
-    private final ScriptedLog log = new ScriptedLog();
-    private boolean isCutOff;
-    private boolean hasLeft;
-    private RestApi api = apiOf(log, RestApi.WRITE_ACCEPT_TIMEOUT);
-
-    @AfterEach
-    void noMemoryStaysTaken() {
-        assertThat(budgets.responses().held()).isZero();
-        assertThat(budgets.queuedRequests().held()).isZero();
-    }
-
+/** Tests the routes of the REST API. */
+final class RestRequestsTest extends RestApiRig {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -78,16 +43,99 @@ final class RestRequestsTest {
                 "[]",
                 "''"
             })
-    void jsonIsStoredByteForByte(String value) {
+    void aValueIsStoredByteForByte(String value) {
         // The parser reads the body in pieces, so the value is also tried across the end of the first.
         for (int padding : new int[] {0, 7_960, 7_970, 7_975}) {
             String body = "\uFEFF{'records':[" + " ".repeat(padding) + "{'key': " + value + ",'value':" + value + "}]}";
 
             assertThat(ask("POST /topics/t", body, JSON).status()).isEqualTo(200);
             assertThat(log.records.getLast().getValue().toStringUtf8()).isEqualTo(quoted(value));
-            assertThat(log.records.getLast().getKey().toStringUtf8()).isEqualTo(quoted(value));
         }
         assertThat(ask(READ, "").body()).contains(quoted("'value':" + value + ",'headers'"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            { 'shop': 'north', 'id': [1, null] } | {'shop':'north','id':[1,null]}
+            '\\u00fc\\/'                          | 'ü/'
+            '\\ud83d\\ude00'                      | '\\uD83D\\uDE00'
+            '😀'                                 | '\\uD83D\\uDE00'
+            [1.10, 1e2, 1e-07, 0.1]              | [1.1,100.0,1.0E-7,0.1]
+            12345678901234567890123              | 12345678901234567890123
+            [12345678901234567890.10, 1e400]     | [12345678901234567890.10,1e400]
+            """)
+    void aJsonKeyDoesNotDependOnHowItsSenderSpellsIt(String sent, String stored) {
+        ask("POST /topics/t", "{'records':[{'key': " + sent + " ,'value':1}]}", JSON);
+
+        assertThat(log.records.getFirst().getKey().toStringUtf8()).isEqualTo(quoted(stored));
+        assertThat(values()).containsExactly("1");
+    }
+
+    @Test
+    void theAddressesOfConfluentsProxyWork() {
+        String one = "{'records':[{'value':'eA=='}]}";
+
+        assertThat(ask("POST /topics/t/", one, "Content-Type: application/vnd.kafka.v2+json; charset=utf-8")
+                        .status())
+                .isEqualTo(200);
+        assertThat(ask("POST /topics/t/partitions/1", one, BINARY).status()).isEqualTo(200);
+        assertThat(ask("POST /topics/t/partitions/1", "{'records':[{'partition':0}]}", JSON)
+                        .body())
+                .contains("/records/0 names another partition");
+
+        assertThat(values()).containsExactly("x", "x");
+        assertThat(((PublishBatchRequest) log.requests.getLast()).getRecords(0).getPartition())
+                .isOne();
+        assertThat(ask("GET /", "").body()).isEqualTo("{}\n");
+    }
+
+    @Test
+    void aTopicIsDescribed() {
+        String first = quoted("{'partition':0,'leader':1,'replicas':[{'broker':1,'leader':true,'in_sync':true},"
+                + "{'broker':2,'leader':false,'in_sync':false}]}");
+
+        assertThat(ask("GET /topics/t", "").body())
+                .startsWith(quoted("{'name':'t','configs':{'flush.mode':'async'},'partitions':[") + first + ",");
+        assertThat(ask("GET /topics/t/partitions", "").body()).startsWith("[" + first + ",");
+        assertThat(ask("GET /topics/t/partitions/0", "").body()).isEqualTo(first + "\n");
+        assertThat(ask("GET /topics/t/partitions/0/offsets", "").body())
+                .isEqualTo(quoted("{'beginning_offset':3,'end_offset':8}\n"));
+    }
+
+    @Test
+    void aReaderFindsWhereToBeginAfterRetention() {
+        String read = "GET /topics/t/partitions/0/records?offset=";
+        ask("POST /topics/t/records?split=lines", "x\n".repeat(10));
+        log.logStartOffset = 5;
+
+        WebResponse gone = ask(read + "0", "");
+        assertThat(gone.status()).isEqualTo(400);
+        assertThat(gone.body()).contains(quoted("'log_start_offset':5,'end_offset':10"));
+        assertThat(gone.headers())
+                .containsEntry("Lograft-Log-Start-Offset", "5")
+                .containsEntry("Lograft-High-Watermark", "10");
+        WebResponse earliest = ask(read + "earliest&max_bytes=1", "");
+        assertThat(earliest.body()).contains(quoted("'offset':5"));
+        assertThat(earliest.headers()).containsEntry("Lograft-Next-Offset", "6");
+        WebResponse latest = ask(read + "latest", "");
+        assertThat(latest.body()).isEqualTo("[]\n");
+        assertThat(latest.headers()).containsEntry("Lograft-Next-Offset", "10");
+    }
+
+    @Test
+    void theTextFormatReturnsWhatLooksLikeJsonAsAString() {
+        ask("POST /topics/t/records?key=1234567890123456789&header=raw=%FE", "null");
+        String fields = quoted("'key':'1234567890123456789','value':'null','headers':"
+                + "[{'key':'raw','value':'/g==','value_format':'binary'}]");
+
+        assertThat(ask(READ + "&format=text", "").body()).contains(fields);
+        assertThat(ask("POST /queues/q/receive?format=text", "").body()).contains(fields);
+    }
+
+    @Test
+    void aWorkerMayAskWithoutWaiting() {
+        assertThat(ask("POST /queues/q/receive?timeout=0", "").status()).isEqualTo(204);
+        assertThat(((ReceiveOneRequest) log.requests.getFirst()).getMaxWaitMs()).isOne();
     }
 
     @Test
@@ -123,7 +171,9 @@ final class RestRequestsTest {
         WebResponse response =
                 ask("POST /topics/t/records?split=lines&producer=p&sequence=7&key=again", "x\n".repeat(2_500));
 
-        assertThat(response.body()).startsWith(quoted("{'next_sequence':2507,")).contains(quoted("'duplicate':true"));
+        assertThat(response.body())
+                .startsWith(quoted("{'next_sequence':2507,'duplicates':2500,"))
+                .contains(quoted("'duplicate':true"));
         assertThat(log.requests)
                 .map(request -> ((PublishBatchRequest) request).getFirstSequence())
                 .containsExactly(7L, 1_007L, 2_007L);
@@ -179,11 +229,22 @@ final class RestRequestsTest {
             POST /topics/t/records?sequence=1                       | 400 | together
             POST /topics/t/records?producer=p&sequence=0            | 400 | from 1
             POST /topics/t/records?header=a                         | 400 | KEY=VALUE
-            POST /topics/t/records?split=words                      | 400 | lines or none
+            POST /topics/t/records?split=words                      | 400 | one of none, lines, elements, auto
             POST /topics/t                                          | 415 | Content-Type must be
             GET /topics/t/partitions/0/records                      | 400 | offset is missing
             GET /topics/t/partitions/x/records?offset=0             | 400 | partition is
             GET /topics/t/partitions/0/records?offset=0&timeout=1h  | 400 | from 0 to 30000
+            GET /topics/t/partitions/0/records?offset=-1            | 400 | earliest, latest or
+            GET /topics/t/partitions/0/records?offset=0&attempt=1   | 400 | unknown parameter
+            POST /topics/t/records?Sequense=1                       | 400 | unknown parameter
+            POST /topics/t/records?headers=a=b                      | 400 | unknown parameter
+            POST /topics/t/records?on-error=skip                    | 400 | unknown parameter
+            POST /topics/t/records?keep_header=a,Authorization      | 400 | must not name authorization
+            POST /topics/t/records?message_type=A                   | 400 | only used with schema
+            POST /topics//records                                   | 404 | no such route
+            GET /topics/absent                                      | 404 | 40401
+            GET /topics/t/partitions/2                              | 404 | 40402
+            GET /topics/t/partitions/1/offsets                      | 503 | no leader of t-1
             POST /queues/q/settle?action=ack                        | 400 | receipt is missing
             POST /queues/q/settle?receipt=r                         | 400 | action must be
             GET /queues/q/receive                                   | 405 | only POST
@@ -202,9 +263,9 @@ final class RestRequestsTest {
                 ask("POST /topics/t", "{'records':[{'value':'@'}]}", BINARY), 400, "/records/0/value is not Base64");
         assertRefused(ask("POST /topics/t", "{'records':[{'headers':[" + headers + "]}]}", JSON), 400, "1000 headers");
         assertRefused(ask("POST /topics/t", "{'records':[{'value':" + "[".repeat(5_000), JSON), 400, "nesting depth");
-        assertRefused(ask(lines, "\n".repeat(RestProduceRecords.ITEMS_MAX + 1)), 413, "50000 records");
-        assertRefused(ask(lines + "&key=" + "k".repeat(10_000), "\n".repeat(1_000)), 413, "keys and headers");
-        assertRefused(ask(lines, "x", "Content-Encoding: gzip"), 415, "Content-Encoding");
+        assertRefused(ask(lines, "\n".repeat(RestProduceRecords.ITEMS_MAX + 1)), 413, "100000 records");
+        assertRefused(ask(lines + "&key=" + "k".repeat(10_000), "\n".repeat(2_000)), 413, "keys and headers");
+        assertRefused(ask(lines, "x", "Content-Encoding: br"), 415, "Content-Encoding");
     }
 
     @Test
@@ -265,11 +326,11 @@ final class RestRequestsTest {
     @Test
     void zerosComeAsBase64AndARecordBeyondTheLimitIsNamed() {
         log.records.add(LogRecord.newBuilder()
-                .setValue(ByteString.copyFrom(new byte[RestApi.BODY_BYTES_MAX]))
+                .setValue(ByteString.copyFrom(new byte[RestRecordCheck.RECORD_BYTES_MAX]))
                 .build());
         WebResponse largest = ask(READ, "");
         assertThat(largest.status()).isEqualTo(200);
-        assertThat(largest.body().length()).isLessThan(2 * RestApi.BODY_BYTES_MAX);
+        assertThat(largest.body().length()).isLessThan(2 * RestRecordCheck.RECORD_BYTES_MAX);
 
         log.records.set(
                 0,
@@ -310,7 +371,7 @@ final class RestRequestsTest {
                 };
             }
         };
-        api = apiOf(stalled, Duration.ZERO);
+        router = routerOf(stalled, Duration.ZERO);
 
         assertRefused(ask("POST /topics/t/records", "x"), 503, "some may have been written");
         assertThat(isCancelled).isTrue();
@@ -393,7 +454,7 @@ final class RestRequestsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"JSON", "BINARY"})
     void theExamplesOfTheOpenApiFileAreWritten(RestEmbeddedFormat format) {
         JsonObject content = OpenApiFile.child(
                 OpenApiFile.operation(RestApiRoute.WRITE_BATCH), "requestBody", "content", format.mediaType());
@@ -402,53 +463,5 @@ final class RestRequestsTest {
         assertThat(ask("POST /topics/t", content.get("example").toString(), "Content-Type: " + format.mediaType())
                         .status())
                 .isEqualTo(200);
-    }
-
-    private RestApi apiOf(BindableService service, Duration feedingMax) {
-        return new RestApi(
-                authorizer,
-                new RestApi.Senders(
-                        request -> CallerIdentity.anonymous("127.0.0.1"),
-                        request -> request.header("Host").isEmpty()),
-                new InProcessGrpcInvoker(List.of(service), () -> isCutOff, feedingMax),
-                budgets);
-    }
-
-    private void assertRefused(WebResponse response, int status, String cause) {
-        assertThat(response.body()).contains(cause);
-        assertThat(response.status()).isEqualTo(status);
-        assertThat(log.requests).isEmpty();
-    }
-
-    private static String quoted(String text) {
-        return text.replace('\'', '"');
-    }
-
-    private WebResponse ask(String line, String body, String... headers) {
-        return ask(line, ByteString.copyFromUtf8(quoted(body)), headers);
-    }
-
-    private WebResponse ask(String line, ByteString body, String... headers) {
-        String method = line.substring(0, line.indexOf(' '));
-        URI target = URI.create(line.substring(line.indexOf(' ') + 1));
-        Map<String, List<String>> byName = new HashMap<>();
-        for (String header : headers) {
-            String[] parts = header.split(": ", 2);
-            byName.put(parts[0].toLowerCase(Locale.ROOT), List.of(parts[1]));
-        }
-        InetAddress here = InetAddress.getLoopbackAddress();
-        WebResponse response = api.serve(new WebRequest(
-                method,
-                target.getPath(),
-                target.getRawPath(),
-                Objects.toString(target.getRawQuery(), ""),
-                byName,
-                body,
-                new WebRequest.Link(here, here, Optional.empty(), () -> hasLeft)));
-        response.onEnd().run();
-        Stream.of(RestApiRoute.values())
-                .filter(route -> route.match(target.getRawPath()).isPresent())
-                .forEach(route -> OpenApiFile.assertDescribes(route, response));
-        return response;
     }
 }

@@ -1,16 +1,20 @@
 package io.lograft.broker.rest;
 
 import com.google.protobuf.Message;
+import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.proto.v1.DescribeTopicsRequest;
+import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.FetchOneResponse;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishBatchResponse;
 import io.lograft.proto.v1.PublishOneRequest;
@@ -18,7 +22,9 @@ import io.lograft.proto.v1.ReceiveOneRequest;
 import io.lograft.proto.v1.ReceiveOneResponse;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.SettleOneResponse;
+import io.lograft.proto.v1.TopicDescription;
 import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,6 +32,32 @@ import java.util.List;
 final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
     final List<Message> requests = new ArrayList<>();
     final List<LogRecord> records = new ArrayList<>();
+    long logStartOffset;
+
+    /** Describes the topic "t", whose second partition has no leader. */
+    BindableService metadata() {
+        return new MetadataServiceGrpc.MetadataServiceImplBase() {
+            @Override
+            public void describeTopics(DescribeTopicsRequest request, StreamObserver<DescribeTopicsResponse> client) {
+                DescribeTopicsResponse.Builder response = DescribeTopicsResponse.newBuilder();
+                TopicDescription.Builder topic = response.addTopicsBuilder().setName(request.getNames(0));
+                if (topic.getName().equals("t")) {
+                    topic.putConfigs("flush.mode", "async");
+                    topic.addPartitionsBuilder()
+                            .setLeader(1)
+                            .addAllReplicas(List.of(1, 2))
+                            .addIsr(1)
+                            .getLogStateBuilder()
+                            .setLogStartOffset(3)
+                            .setHighWatermark(8);
+                    topic.addPartitionsBuilder().setPartition(1).setLeader(-1);
+                } else {
+                    topic.setFailure(ErrorCodes.failure(new Failure(ErrorCode.UNKNOWN_TOPIC, "planted")));
+                }
+                GrpcUnaryResponder.respond(client, response.build());
+            }
+        };
+    }
 
     @Override
     public StreamObserver<PublishBatchRequest> publishBatch(StreamObserver<PublishBatchResponse> client) {
@@ -58,6 +90,11 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
                             new Failure(ErrorCode.valueOf(key), "planted"), "t-0", 1)));
             return;
         }
+        if (request.getRecord().getValue().toStringUtf8().equals("refused by the leader")) {
+            response.addResultsBuilder()
+                    .setFailure(ErrorCodes.failure(new Failure(ErrorCode.RECORD_TOO_LARGE, "planted")));
+            return;
+        }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));
         LogRecord.Builder record = LogRecord.newBuilder()
                 .setTopic(request.getTopic())
@@ -76,6 +113,12 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
     @Override
     public void fetchOne(FetchOneRequest request, StreamObserver<FetchOneResponse> client) {
         requests.add(request);
+        if (request.getOffset() < logStartOffset || request.getOffset() > records.size()) {
+            client.onError(GrpcErrors.exception(new Failure(ErrorCode.OFFSET_OUT_OF_RANGE, "planted")
+                    .withDetail(Failure.LOG_START_OFFSET, logStartOffset)
+                    .withDetail(Failure.END_OFFSET, records.size())));
+            return;
+        }
         GrpcUnaryResponder.respond(
                 client,
                 FetchOneResponse.newBuilder()

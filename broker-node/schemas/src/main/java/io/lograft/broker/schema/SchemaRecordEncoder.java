@@ -16,7 +16,8 @@ public final class SchemaRecordEncoder {
     private final ParsedSchema schema;
     private final String typeName;
 
-    private SchemaRecordEncoder(int id, ParsedSchema schema, String typeName) {
+    /** Creates an encoder for a schema that is parsed already, and has this id. */
+    public SchemaRecordEncoder(int id, ParsedSchema schema, String typeName) {
         this.id = id;
         this.schema = schema;
         this.typeName = typeName;

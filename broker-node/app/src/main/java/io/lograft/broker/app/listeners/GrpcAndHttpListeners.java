@@ -17,6 +17,7 @@ import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
+import io.lograft.broker.http.HttpApi;
 import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.metrics.MicrometerMetrics;
@@ -162,15 +163,9 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
 
     private void startHttp(Function<HealthAndMetricsEndpoints.Detail, String> scrape, Consumer<HttpRouter> console)
             throws IOException {
-        HttpRouter routes = new HttpRouter()
-                .get("/healthz", HealthAndMetricsEndpoints.probe(readiness::health))
-                .get(
-                        "/readyz",
-                        HealthAndMetricsEndpoints.readinessProbe(readiness::readiness, readiness::inSyncReadiness))
-                .get(
-                        "/metrics",
-                        HealthAndMetricsEndpoints.metrics(
-                                scrape, security.httpAuthenticator(), security.unreadResponses()));
+        HealthAndMetricsEndpoints monitoring = new HealthAndMetricsEndpoints(security.httpAuthenticator());
+        HttpRouter routes = newRouter(monitoring);
+        monitoring.addMetrics(routes, scrape);
         console.accept(routes);
         http = new HttpListener(
                 security.transport(),
@@ -179,6 +174,14 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
                 routes,
                 httpThreads,
                 ConnectionAdmission::acceptHttp);
+    }
+
+    /** Returns the router for an HTTP port of this broker. It has the health probes. */
+    public HttpRouter newRouter(HttpApi api) {
+        HttpRouter routes = security.newRouter(api);
+        HealthAndMetricsEndpoints.addProbes(
+                routes, readiness::health, readiness::readiness, readiness::inSyncReadiness);
+        return routes;
     }
 
     /** Version v1alpha of reflection, the only one that many tools know, Python's client among them. */

@@ -1,20 +1,30 @@
 package io.lograft.broker.app.listeners;
 
-import io.lograft.broker.api.access.InProcessGrpcInvoker;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.TenantFairSharePool;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.TopicWriteRules;
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.console.ConsoleAccessPolicy;
 import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.rest.RestApi;
+import io.lograft.broker.rest.RestRecordValidator;
+import io.lograft.broker.rest.RestSchemaEncoders;
+import io.lograft.broker.rest.RestSkippedRecordCounter;
+import io.lograft.broker.rest.RestWriteEndpoints;
+import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.usage.ClientUsageKey;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -29,17 +39,23 @@ public final class RestEndpoint implements AutoCloseable {
 
     private final BrokerConfig config;
     private final SecurityWiring security;
+    private final BrokerSession session;
     private final Executor threads;
+    private final RestSkippedRecordCounter skipped = new RestSkippedRecordCounter(Clock.SYSTEM::nowMs);
     private volatile HttpListener port;
 
-    public RestEndpoint(BrokerConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
+    public RestEndpoint(
+            BrokerConfig config, SecurityWiring security, BrokerSession session, Consumer<Throwable> fatal) {
         this.config = config;
         this.security = security;
+        this.session = session;
         this.threads = new ThreadPerTask("rest", fatal);
     }
 
     /** Does nothing unless the configuration names the listener. */
-    public void open(InProcessGrpcInvoker services) throws PortTakenException {
+    public void open(
+            GrpcAndHttpListeners others, ProduceSchemaValidation schemas, RestSchemaEncoders encoders, Clock clock)
+            throws PortTakenException {
         if (config.rest().isEmpty()) {
             return;
         }
@@ -55,21 +71,37 @@ public final class RestEndpoint implements AutoCloseable {
                 new RestApi.Senders(
                         request -> security.httpAuthenticator().withoutCookie(ClientUsageKey.REST, request),
                         names::mayRead),
-                services,
+                others.localCalls(),
+                new RestWriteEndpoints(
+                        new RestRecordValidator(this::rulesOf, session::barrier, schemas, clock), encoders, skipped),
                 security.transport().admission().budgets());
         TenantFairSharePool bodies = config.heap().pool(MemoryBudgetCategory.REST_BODIES);
+        HttpRouter routes = others.newRouter(api).takingBodiesUpTo(RestApi.BODY_BYTES_MAX, bodies);
+        api.addTo(routes);
         try {
             port = new HttpListener(
                     security.transport(),
                     security.tls(),
                     GrpcAndHttpListeners.address(listener),
-                    new HttpRouter().otherwise(api).takingBodiesUpTo(RestApi.BODY_BYTES_MAX, bodies),
+                    routes,
                     threads,
                     ConnectionAdmission::acceptRest);
         } catch (IOException taken) {
             throw new PortTakenException("rest", listener, taken);
         }
         LOG.info("records over plain HTTP are served at {}", new HostPort(listener.host(), port.number()));
+    }
+
+    private Optional<TopicWriteRules> rulesOf(String name) {
+        ClusterImage image = session.image();
+        return image.topic(name)
+                .map(topic ->
+                        TopicWriteRules.of(image, topic, ReplicationStackSettingsFactory.replicaDefaults(config)));
+    }
+
+    /** Returns the counts of skipped records in Prometheus' text format. */
+    public String metrics() {
+        return skipped.metrics(topic -> session.image().topic(topic).isPresent());
     }
 
     /** Returns where the listener is open. Any thread may call this. */

@@ -35,15 +35,15 @@ public final class SchemaRegistryEndpoint implements AutoCloseable {
     }
 
     /** Fails only for a port that the configuration requires. */
-    public void open(SchemaRegistryRestHandler front) throws PortTakenException {
+    public void open(SchemaRegistryRestHandler front, GrpcAndHttpListeners others) throws PortTakenException {
         if (config.listener().isEmpty()) {
             return;
         }
         HostPort listener = config.listener().get();
         TenantFairSharePool bodies =
                 security.transport().admission().budgets().heap().pool(MemoryBudgetCategory.REGISTRY_BODIES);
-        HttpRouter routes =
-                new HttpRouter().otherwise(front).takingBodiesUpTo(SchemaRegistryRestHandler.BODY_BYTES_MAX, bodies);
+        HttpRouter routes = others.newRouter(front).takingBodiesUpTo(SchemaRegistryRestHandler.BODY_BYTES_MAX, bodies);
+        front.addTo(routes);
         try {
             port = new HttpListener(
                     security.transport(),

@@ -32,8 +32,7 @@ public final class ReplicationStackSettingsFactory {
         StorageConfig storage = config.storage();
         return new BrokerReplicationStack.Settings(
                 session(config, storages, listener, voters),
-                new ReplicaDefaults(
-                        -1, storage.log(), storage.produce(), config.remote().tier()),
+                replicaDefaults(config),
                 replica(config),
                 partitionLoops,
                 storage.journal(),
@@ -43,6 +42,13 @@ public final class ReplicationStackSettingsFactory {
                         storage.maintenance().retentionCheckInterval().toMillis(),
                         storage.maintenance().moveBytesPerSecond(),
                         storage.maintenance().scrub()));
+    }
+
+    /** Returns the defaults of replicas, before the broker has an epoch. */
+    public static ReplicaDefaults replicaDefaults(BrokerConfig config) {
+        StorageConfig storage = config.storage();
+        return new ReplicaDefaults(
+                -1, storage.log(), storage.produce(), config.remote().tier());
     }
 
     private static BrokerSessionConfig session(

@@ -27,8 +27,9 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.http.HttpApi;
 import io.lograft.broker.http.HttpAuthenticator;
-import io.lograft.broker.http.HttpResponseMemoryLimiter;
+import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
@@ -234,8 +235,10 @@ public final class SecurityWiring implements AutoCloseable {
                 loop);
     }
 
-    public HttpResponseMemoryLimiter unreadResponses() {
-        return new HttpResponseMemoryLimiter(transport.admission().budgets());
+    /** Returns a router without routes, for the port of this API. */
+    public HttpRouter newRouter(HttpApi api) {
+        return new HttpRouter(
+                api, authorizer().requests(), transport.admission().budgets());
     }
 
     public HttpAuthenticator httpAuthenticator() {

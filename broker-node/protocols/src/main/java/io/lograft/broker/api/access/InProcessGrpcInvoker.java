@@ -60,7 +60,7 @@ public final class InProcessGrpcInvoker {
     public <Q, R> List<R> call(
             Caller caller, MethodDescriptor<Q, R> method, List<Q> requests, BooleanSupplier isDisconnected) {
         RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
-        admit(caller, method, rule);
+        admit(caller, method);
         Exchange<Q, R> exchange = new Exchange<>(method, acceptTimeout);
         AuthorizationContext<R> authorization = new AuthorizationContext<>(caller, exchange::sendMessage);
         List<Q> authorized =
@@ -84,7 +84,9 @@ public final class InProcessGrpcInvoker {
                 .toList();
     }
 
-    private <Q, R> void admit(Caller caller, MethodDescriptor<Q, R> method, RpcAccessRule<Q, R> rule) {
+    /** Throws as {@link #call} would before it looks at a request. A front calls this before it prepares a costly one. */
+    public <Q, R> void admit(Caller caller, MethodDescriptor<Q, R> method) {
+        RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
         caller.authorizer().lackOfMetadata().ifPresent(RequestFailedException::raise);
         if (isCutOff.getAsBoolean() && IsolatedBrokerCallPolicy.isRefused(method)) {
             throw new RequestFailedException(IsolatedBrokerCallPolicy.FAILURE);

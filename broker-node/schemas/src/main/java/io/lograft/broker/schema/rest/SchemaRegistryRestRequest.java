@@ -4,17 +4,15 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.http.HttpCall;
+import io.lograft.broker.http.QueryParameters;
+import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.model.SchemaVersion;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -25,14 +23,10 @@ import java.util.stream.Stream;
  * A parsed request to the schema registry's REST API.
  *
  * @param context the registry context (namespace) from the path prefix {@code /contexts/NAME}, if there is one
- * @param arguments the path segments that match the route's wildcards
+ * @param arguments the path segments that match the route's variables
  */
 record SchemaRegistryRestRequest(
-        Caller caller,
-        Optional<String> context,
-        List<String> arguments,
-        Map<String, List<String>> parameters,
-        String body) {
+        Caller caller, Optional<String> context, List<String> arguments, QueryParameters parameters, String body) {
     private static final String ALL_CONTEXTS = ":*:";
 
     /** These parameters are rejected, because ignoring them would return a wrong result. */
@@ -40,11 +34,9 @@ record SchemaRegistryRestRequest(
 
     /** A path without its prefix for a context. */
     record Target(Optional<String> context, List<String> segments) {
-        /** A subject may have a slash, so the path is split before it is decoded. */
-        static Target of(String rawPath) {
-            List<String> segments = Stream.of(rawPath.split("/", -1))
+        static Target of(WebRequest request) {
+            List<String> segments = request.segments().stream()
                     .filter(segment -> !segment.isEmpty())
-                    .map(segment -> decoded(segment.replace("+", "%2B")))
                     .toList();
             if (segments.size() < 2 || !segments.getFirst().equals("contexts")) {
                 return new Target(Optional.empty(), segments);
@@ -54,26 +46,16 @@ record SchemaRegistryRestRequest(
         }
     }
 
-    static Map<String, List<String>> parametersOf(String query) {
-        Map<String, List<String>> parameters = new HashMap<>();
-        for (String pair : query.split("&", -1)) {
-            String[] parts = pair.split("=", 2);
-            if (UNSUPPORTED.contains(parts[0]) && parts.length == 2 && !parts[1].matches("(?i)|false")) {
-                throw SchemaRegistryErrorCode.BAD_REQUEST.because("the parameter " + parts[0] + " is not supported");
+    static SchemaRegistryRestRequest of(HttpCall call) {
+        WebRequest request = call.request();
+        QueryParameters parameters = request.parameters();
+        for (String name : UNSUPPORTED) {
+            if (parameters.texts(name).stream().anyMatch(value -> !value.matches("(?i)|false"))) {
+                throw SchemaRegistryErrorCode.BAD_REQUEST.because("the parameter " + name + " is not supported");
             }
-            parameters
-                    .computeIfAbsent(decoded(parts[0]), first -> new ArrayList<>())
-                    .add(parts.length == 2 ? decoded(parts[1]) : "");
         }
-        return parameters;
-    }
-
-    private static String decoded(String text) {
-        try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException malformed) {
-            throw SchemaRegistryErrorCode.BAD_REQUEST.because("the URL has a % without two hexadecimal digits");
-        }
+        return new SchemaRegistryRestRequest(
+                call.caller(), Target.of(request).context(), call.variables(), parameters, request.body());
     }
 
     /** The subject that the path names first, or the context if it names none. */
@@ -118,7 +100,7 @@ record SchemaRegistryRestRequest(
     }
 
     List<String> texts(String name) {
-        return parameters.getOrDefault(name, List.of());
+        return parameters.texts(name);
     }
 
     String text(String name) {
@@ -140,7 +122,7 @@ record SchemaRegistryRestRequest(
     /** Tests qualified subjects against the parameter {@code subjectPrefix}. Without it, a list has all contexts. */
     Predicate<String> subjectFilter() {
         String prefix = text("subjectPrefix");
-        if (prefix.startsWith(ALL_CONTEXTS) || (!parameters.containsKey("subjectPrefix") && context.isEmpty())) {
+        if (prefix.startsWith(ALL_CONTEXTS) || (texts("subjectPrefix").isEmpty() && context.isEmpty())) {
             String beginning = prefix.isEmpty() ? "" : prefix.substring(ALL_CONTEXTS.length());
             return subject -> SubjectName.parse(subject).name().startsWith(beginning);
         }

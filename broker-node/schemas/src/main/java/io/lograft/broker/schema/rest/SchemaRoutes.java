@@ -15,7 +15,7 @@ record SchemaRoutes(SchemaRegistryReadService reads) {
     /** A list of texts could be as large as the whole registry. Confluent's API has the same limit. */
     private static final int TEXTS_MAX = 1_000;
 
-    void addTo(SchemaRegistryRouter routes) {
+    void addTo(SchemaRegistryRouteTable routes) {
         routes.add(
                 "GET",
                 "contexts",
@@ -24,13 +24,16 @@ record SchemaRoutes(SchemaRegistryReadService reads) {
                         JsonPrimitive::new));
         routes.add("GET", "schemas", this::schemas);
         routes.add("GET", "schemas/types", SchemaRoutes::types);
-        routes.add("GET", "schemas/ids/*", call -> SchemaRegistryJsonCodec.json(byId(call)));
+        routes.add("GET", "schemas/ids/{id}", call -> SchemaRegistryJsonCodec.json(byId(call)));
         routes.add(
-                "GET", "schemas/ids/*/schema", call -> byId(call).definition().text());
-        routes.add("GET", "schemas/ids/*/subjects", this::subjectsOfId);
-        routes.add("GET", "schemas/ids/*/versions", call -> call.page(usesOfId(call), SchemaRegistryJsonCodec::nameOf));
-        routes.add("GET", "schemas/guids/*", this::byGuid);
-        routes.add("GET", "schemas/guids/*/ids", this::idsOfGuid);
+                "GET",
+                "schemas/ids/{id}/schema",
+                call -> byId(call).definition().text());
+        routes.add("GET", "schemas/ids/{id}/subjects", this::subjectsOfId);
+        routes.add(
+                "GET", "schemas/ids/{id}/versions", call -> call.page(usesOfId(call), SchemaRegistryJsonCodec::nameOf));
+        routes.add("GET", "schemas/guids/{guid}", this::byGuid);
+        routes.add("GET", "schemas/guids/{guid}/ids", this::idsOfGuid);
     }
 
     private JsonArray schemas(SchemaRegistryRestRequest call) {

@@ -17,8 +17,8 @@ import java.util.Map;
  * to the whole schema context (a namespace of subjects).
  */
 record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService changes) {
-    void addTo(SchemaRegistryRouter routes) {
-        for (String subject : List.of("", "/*")) {
+    void addTo(SchemaRegistryRouteTable routes) {
+        for (String subject : List.of("", "/{subject}")) {
             routes.add("GET", "config" + subject, this::config);
             routes.add("PUT", "config" + subject, this::setConfig);
             routes.add("DELETE", "config" + subject, this::deleteConfig);

@@ -23,25 +23,25 @@ import java.util.stream.Stream;
 
 /** Handles the schema registry's REST paths under {@code /subjects} and {@code /compatibility}. */
 record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService changes) {
-    void addTo(SchemaRegistryRouter routes) {
+    void addTo(SchemaRegistryRouteTable routes) {
         routes.add("GET", "subjects", this::subjects);
-        routes.add("POST", "subjects/*", this::lookUp);
-        routes.add("DELETE", "subjects/*", this::deleteSubject);
-        routes.add("GET", "subjects/*/metadata", this::byMetadata);
-        routes.add("GET", "subjects/*/versions", this::versions);
-        routes.add("POST", "subjects/*/versions", this::register);
-        routes.add("GET", "subjects/*/versions/*", call -> SchemaRegistryJsonCodec.json(version(call)));
-        routes.add("DELETE", "subjects/*/versions/*", this::deleteVersion);
+        routes.add("POST", "subjects/{subject}", this::lookUp);
+        routes.add("DELETE", "subjects/{subject}", this::deleteSubject);
+        routes.add("GET", "subjects/{subject}/metadata", this::byMetadata);
+        routes.add("GET", "subjects/{subject}/versions", this::versions);
+        routes.add("POST", "subjects/{subject}/versions", this::register);
+        routes.add("GET", "subjects/{subject}/versions/{version}", call -> SchemaRegistryJsonCodec.json(version(call)));
+        routes.add("DELETE", "subjects/{subject}/versions/{version}", this::deleteVersion);
         routes.add(
                 "GET",
-                "subjects/*/versions/*/schema",
+                "subjects/{subject}/versions/{version}/schema",
                 call -> version(call).definition().text());
-        routes.add("GET", "subjects/*/versions/*/referencedby", this::referrers);
+        routes.add("GET", "subjects/{subject}/versions/{version}/referencedby", this::referrers);
         routes.add(
                 "POST",
-                "compatibility/subjects/*/versions",
+                "compatibility/subjects/{subject}/versions",
                 call -> check(call, new SubjectAndVersion(call.subject(), 0)));
-        routes.add("POST", "compatibility/subjects/*/versions/*", call -> check(call, call.version()));
+        routes.add("POST", "compatibility/subjects/{subject}/versions/{version}", call -> check(call, call.version()));
     }
 
     private JsonArray subjects(SchemaRegistryRestRequest call) {

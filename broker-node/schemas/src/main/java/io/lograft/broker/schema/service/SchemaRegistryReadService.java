@@ -2,6 +2,7 @@ package io.lograft.broker.schema.service;
 
 import io.lograft.access.Operation;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
@@ -287,10 +288,18 @@ public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExe
         if (!Set.of("PROTOBUF serialized", "AVRO resolved").contains(definition.type() + " " + form)) {
             return version;
         }
-        SchemaId id = new SchemaId(SubjectName.parse(version.subject()).context(), version.id());
-        Schema schema = new Schema(id, version.guid(), definition, "");
         return version.withDefinition(definition.withText(
-                work.run(parsed -> parsed.of(store.image(), schema).textIn(form))));
+                work.run(parsed -> parsed.of(store.image(), schemaOf(version)).textIn(form))));
+    }
+
+    /** Parses a version that the caller has looked up, with its references. */
+    public ParsedSchema parse(SchemaVersion version) {
+        return work.run(parsed -> parsed.of(store.image(), schemaOf(version)));
+    }
+
+    private static Schema schemaOf(SchemaVersion version) {
+        SchemaId id = new SchemaId(SubjectName.parse(version.subject()).context(), version.id());
+        return new Schema(id, version.guid(), version.definition(), "");
     }
 
     /** Falls back on what this broker has in memory if the log cannot be read. */

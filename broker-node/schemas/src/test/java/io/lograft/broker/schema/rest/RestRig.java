@@ -12,7 +12,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.http.HttpResponseMemoryLimiter;
+import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.schema.records.ModelRecords;
@@ -25,10 +25,8 @@ import io.lograft.broker.schema.service.SchemaTaskExecutor;
 import io.lograft.broker.schema.store.ModelSchemaLog;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import java.net.InetAddress;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +39,7 @@ public final class RestRig {
     public final SchemaInUseGuard guards;
     public final SchemaRegistryWriteService changes;
     public final TestAccess access;
-    private final SchemaRegistryRestHandler front;
+    private final HttpRouter front;
     private String user = "admin";
 
     /** A response. */
@@ -77,18 +75,17 @@ public final class RestRig {
         SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), Runnable::run);
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, log));
         changes = new SchemaRegistryWriteService(store, work, guards, Optional::empty);
-        front = new SchemaRegistryRestHandler(
-                new SchemaRegistryReadService(store, work),
-                changes,
-                request -> {
+        SchemaRegistryRestHandler api =
+                new SchemaRegistryRestHandler(new SchemaRegistryReadService(store, work), changes, request -> {
                     if (user.isEmpty()) {
                         throw RequestFailedException.unauthenticated("sign in");
                     }
                     return user.equals(Names.ANONYMOUS)
                             ? new Caller(access.authorizer, CallerIdentity.anonymous("10.0.0.1"), "", "Test", false)
                             : access.caller(user, "");
-                },
-                new HttpResponseMemoryLimiter(BrokerResourcePools.ofHeap(256 << 20)));
+                });
+        front = new HttpRouter(api, access.authorizer.requests(), BrokerResourcePools.ofHeap(256 << 20));
+        api.addTo(front);
     }
 
     /** The empty name is refused at the sign-in. */
@@ -127,13 +124,10 @@ public final class RestRig {
     }
 
     Reply ask(String line, String body, Map<String, List<String>> headers) {
-        URI target = URI.create(line.substring(line.indexOf(' ') + 1));
         InetAddress here = InetAddress.getLoopbackAddress();
         WebResponse response = front.serve(new WebRequest(
                 line.substring(0, line.indexOf(' ')),
-                target.getPath(),
-                target.getRawPath(),
-                Objects.toString(target.getRawQuery(), ""),
+                line.substring(line.indexOf(' ') + 1),
                 headers,
                 ByteString.copyFromUtf8(body.replace('\'', '"')),
                 new WebRequest.Link(here, here, Optional.empty())));

@@ -1,0 +1,101 @@
+package io.lograft.broker.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The bodies and headers that shippers and webhooks post to {@code /records}. */
+final class RestBodyFormsTest extends RestApiRig {
+    private static final String POST = "POST /topics/t/records";
+
+    /** A tilde stands for a line break, and a plus sign separates the values. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            elements | text/plain                          | [{'a': [1.10]}, 'b', 3,[4], null] | {'a': [1.10]}+'b'+3+[4]+null
+            elements | application/json                    | {'a':1}{'b':2}~7 true [8]~9       | {'a':1}+{'b':2}+7+true+8+9
+            auto     | application/json; charset=utf-8     | [1,2]                             | 1+2
+            auto     | application/x-ndjson                | [1]~~ ~{'b':2}~                   | [1]+{'b':2}
+            auto     | application/vnd.kafka.json.v2+json  | {'records':[{'value':1},{'value':2}]} | 1+2
+            auto     | text/plain                          | a~b                               | a~b
+            lines    | application/x-ndjson                | 1~~2~                             | 1+2
+            lines    | application/json                    | [1,2]~~3                          | [1,2]++3
+            none     | application/x-ndjson                | 1~2~                              | 1~2~
+            none     | application/vnd.kafka.json.v2+json  | {'records':[]}                    | {'records':[]}
+            """)
+    void aBodyIsSplitAsItsAddressAsks(String split, String type, String body, String stored) {
+        ask(POST + (split.equals("none") ? "" : "?split=" + split), body.replace('~', '\n'), "Content-Type: " + type);
+
+        assertThat(String.join("+", values())).isEqualTo(stored.replace('~', '\n'));
+    }
+
+    @Test
+    void aMalformedArrayWritesNothing() {
+        assertRefused(ask(POST + "?split=elements", "[1,{'a':2}"), 400, "malformed at line 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1f8b0800", "28b52ffd", "504b030400", "fffe6100"})
+    void aCompressedFileIsNotTakenForLines(String beginning) {
+        ByteString body = ByteString.fromHex(beginning).concat(ByteString.copyFromUtf8("\ntext"));
+
+        assertRefused(ask(POST + "?split=lines", body), 415, "not lines of text");
+        assertThat(ask(POST + "?split=lines&on_error=skip", body).body()).contains(quoted("'skipped':1"));
+        assertThat(values()).containsExactly("text");
+    }
+
+    @Test
+    void linesInAnotherCharacterSetOrWithZerosAreStillStored() {
+        ask(POST + "?split=lines", ByteString.fromHex("e40a000061"));
+
+        assertThat(log.records)
+                .map(record -> record.getValue())
+                .containsExactly(ByteString.fromHex("e4"), ByteString.fromHex("000061"));
+    }
+
+    @Test
+    void aWebhookKeepsTheHeadersThatItsAddressNames() {
+        String[] sent = {
+            "X-GitHub-Event: delete", "X-Hub-Signature-256: sha256=00", "Authorization: a", "Cookie: c", "User-Agent: u"
+        };
+
+        ask(POST + "?attempt=1&ref=main", "{}", sent);
+        assertThat(lastHeaders()).isEmpty();
+        ask(POST + "?header=a=b&keep_header=X-GitHub-*,x-hub-signature-256&keep_header=absent", "{}", sent);
+        assertThat(lastHeaders()).containsExactly("a=b", "x-github-event=delete", "x-hub-signature-256=sha256=00");
+        ask(POST + "?keep_header=*", "{}", sent);
+        assertThat(lastHeaders())
+                .containsExactly("user-agent=u", "x-github-event=delete", "x-hub-signature-256=sha256=00");
+    }
+
+    @Test
+    void aCloudEventIsStoredAsItsBindingForKafkaSays() {
+        ask(
+                POST + "?keep_header=ce-id,content-type",
+                "{}",
+                "Content-Type: application/json",
+                "ce-specversion: 1.0",
+                "ce-id: \"7\"",
+                "CE-Subject: Euro%20%E2%82%AC+");
+        assertThat(lastHeaders())
+                .containsExactly(
+                        "ce_id=7", "ce_specversion=1.0", "ce_subject=Euro €+", "content-type=application/json");
+
+        ask(POST, "{}", "Content-Type: application/cloudevents+json; charset=utf-8");
+        assertThat(lastHeaders()).containsExactly("content-type=application/cloudevents+json; charset=utf-8");
+
+        ask(POST + "?split=auto", "[{},{}]", "Content-Type: application/cloudevents-batch+json");
+        assertThat(lastHeaders()).containsExactly("content-type=application/cloudevents+json");
+        assertThat(values()).hasSize(4);
+    }
+
+    private List<String> lastHeaders() {
+        return log.records.getLast().getHeadersList().stream()
+                .map(header -> header.getKey() + "=" + header.getValue().toStringUtf8())
+                .toList();
+    }
+}

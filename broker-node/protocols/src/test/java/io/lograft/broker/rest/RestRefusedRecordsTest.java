@@ -1,0 +1,148 @@
+package io.lograft.broker.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.cluster.TopicWriteRules;
+import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.validation.CompressionRules;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.TimestampRules;
+import io.lograft.broker.validation.TopicReadOnlyReason;
+import io.lograft.proto.v1.PublishBatchRequest;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A record that can never be written fails its request before anything is written, or is skipped and counted. */
+final class RestRefusedRecordsTest extends RestApiRig {
+    private static final String SKIPPING = "POST /topics/t/records?split=lines&on_error=skip";
+    private static final ProduceRules SMALL =
+            new ProduceRules(1_000, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS);
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'key':1,'value':'LARGE'}             | 413 | RECORD_TOO_LARGE  | max.message.bytes is 1000
+            {'value':2}                           | 400 | INVALID_REQUEST   | has no key
+            {'key':1,'partition':2}               | 404 | UNKNOWN_PARTITION | partitions 0 to 1, not 2
+            {'key':1,'timestamp':99999999999999}  | 400 | INVALID_TIMESTAMP | timestamp is not between
+            {'key':1,'deliver_at':99999999999999} | 400 | INVALID_REQUEST   | deleted before it is due
+            """)
+    void aFaultyRecordFailsItsRequestOrIsSkipped(String faulty, int status, String error, String cause) {
+        topic = topicWith(SMALL.requiringKeys());
+        String body = "{'records':[{'key':1,'value':1}," + faulty.replace("LARGE", "x".repeat(1_000))
+                + ",{'key':1,'value':3}]}";
+
+        WebResponse refused = ask("POST /topics/t", body, JSON);
+        assertRefused(refused, status, cause);
+        assertThat(refused.body()).contains(quoted("'record':1"), "nothing was written");
+
+        WebResponse accepted = ask("POST /topics/t?on_error=skip", body, JSON);
+        assertThat(accepted.status()).isEqualTo(200);
+        assertThat(accepted.body())
+                .startsWith(quoted("{'skipped':1,'skip_reason':'record 1: "))
+                .contains(cause);
+        assertThat(values()).containsExactly("1", "3");
+        assertThat(skipped.metrics(name -> true)).contains("{topic=\"t\",error=\"" + error + "\"} 1");
+        assertThat(skipped.metrics(name -> false)).doesNotContain("topic=");
+    }
+
+    @Test
+    void theLimitOfARecordIsExactlyThatOfTheLeader() {
+        topic = topicWith(SMALL);
+
+        // A batch has a header of 61 bytes, and this record takes 9 besides its value.
+        assertRefused(ask("POST /topics/t/records", "x".repeat(931)), 413, "1001 bytes");
+        assertThat(ask("POST /topics/t/records", "x".repeat(930)).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aRecordThatTheEmbeddedProducerWouldRefuseWritesNothing() {
+        topic = topicWith(ProduceRules.of(16 << 20));
+
+        assertRefused(
+                ask("POST /topics/t/records?split=lines", "a\n" + "x".repeat(RestRecordCheck.RECORD_BYTES_MAX)),
+                413,
+                "this API takes 8388608");
+    }
+
+    @Test
+    void aSkippedRecordKeepsItsSequence() {
+        topic = topicWith(SMALL);
+
+        assertThat(ask(SKIPPING + "&producer=p&sequence=1", "a\nb\n" + "x".repeat(1_000) + "\nd")
+                        .body())
+                .startsWith(quoted("{'next_sequence':5,'duplicates':0,'skipped':1,"));
+        assertThat(log.requests)
+                .map(request -> ((PublishBatchRequest) request).getFirstSequence())
+                .containsExactly(1L, 4L);
+    }
+
+    @Test
+    void aShipperMovesOnIfNothingIsLeftToWriteOrOnlyTheLeaderObjects() {
+        topic = topicWith(SMALL);
+
+        assertThat(ask(SKIPPING, "").body()).isEqualTo(quoted("{'skipped':0,'offsets':[]}\n"));
+        assertThat(ask(SKIPPING, "x".repeat(1_000)).status()).isEqualTo(200);
+        assertThat(ask(SKIPPING, "a\nrefused by the leader").status()).isEqualTo(200);
+
+        assertThat(values()).containsExactly("a");
+        assertThat(skipped.metrics(name -> true)).contains("RECORD_TOO_LARGE\"} 2");
+    }
+
+    @Test
+    void nothingIsSkippedForAFaultOfTheAddressTheTopicOrTheCluster() {
+        assertRefused(ask(SKIPPING + "&partition=2", "a"), 404, "UNKNOWN_PARTITION");
+        topic = topicWith(SMALL.withWriteBan(Optional.of(new TopicReadOnlyReason("planted", false))));
+        assertRefused(ask(SKIPPING, "a"), 409, "TOPIC_READ_ONLY");
+        topic = Optional.of(new TopicWriteRules(1, true, SMALL, -1, false));
+        assertRefused(ask(SKIPPING, "a"), 400, "internal topic");
+        topic = Optional.empty();
+        assertRefused(ask(SKIPPING, "a"), 404, "UNKNOWN_TOPIC");
+        barrier = () -> CompletableFuture.failedFuture(new IllegalStateException("planted"));
+        assertRefused(ask(SKIPPING, "a"), 503, "no controller");
+
+        topic = topicWith(SMALL);
+        assertThat(ask(SKIPPING + "&key=DISK_FULL", "a\n" + "x".repeat(1_000)).status())
+                .isEqualTo(503);
+        assertThat(skipped.metrics(name -> true)).doesNotContain("topic=");
+    }
+
+    @Test
+    void nothingIsRefusedByOutdatedMetadata() {
+        barrier = () -> {
+            topic = topicWith(ProduceRules.of(2_000));
+            return CompletableFuture.completedFuture(null);
+        };
+
+        topic = Optional.empty();
+        ask(SKIPPING, "a");
+        topic = topicWith(SMALL);
+        ask(SKIPPING, "x".repeat(1_000));
+
+        assertThat(values()).hasSize(2);
+    }
+
+    @Test
+    void aTopicThatValidatesSchemasTakesJsonThatTheBrokerEncodes() {
+        topic = topicWith(SMALL.with(Map.of("value.schema.validation", "id"), false));
+
+        assertRefused(ask("POST /topics/t/records?split=lines", "#a\n{}"), 400, "post JSON with schema=t-value");
+        assertRefused(ask("POST /topics/t/records?split=lines&schema=s", "{}\n1"), 400, "its value does not fit");
+        ask(SKIPPING + "&schema=s@2&message_type=M&key={}&key_schema=k", "1\n{'a':1}");
+
+        assertThat(values()).containsExactly("#s@2M{'a':1}");
+        assertThat(log.records.getFirst().getKey().toStringUtf8()).isEqualTo("#k{}");
+        assertThat(countedViolations).isOne();
+    }
+
+    @Test
+    void everyViolationOfALargeRequestIsFound() {
+        topic = topicWith(SMALL.with(Map.of("value.schema.validation", "id"), false));
+
+        assertThat(ask(SKIPPING, "a\nb\n#\n".repeat(4_000)).body()).startsWith(quoted("{'skipped':8000,"));
+        assertThat(values()).hasSize(4_000).containsOnly("#");
+    }
+}

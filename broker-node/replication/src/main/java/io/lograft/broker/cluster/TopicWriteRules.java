@@ -1,0 +1,31 @@
+package io.lograft.broker.cluster;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+
+/**
+ * What a topic demands of new records, for a broker that checks them before it sends them to their leaders.
+ *
+ * @param retentionMs how long a record is kept; negative if it is not deleted for its age
+ * @param usesAppendTime true if retention counts from the write instead of the record's timestamp
+ */
+public record TopicWriteRules(
+        int partitionCount, boolean isInternal, ProduceRules produce, long retentionMs, boolean usesAppendTime) {
+
+    /** Derives the rules as the preferred leader of the first partition would, if it had these defaults. */
+    public static TopicWriteRules of(ClusterImage image, TopicImage topic, ReplicaDefaults defaults) {
+        PartitionImage first = topic.partitions().getFirst();
+        var replica = DesiredReplicaStateFactory.spec(
+                image, topic, first, first.replicas().getFirst().broker(), defaults);
+        LogConfig log = replica.log();
+        return new TopicWriteRules(
+                topic.partitions().size(),
+                topic.internal(),
+                replica.produce(),
+                log.cleanup().deletes() ? log.cleanup().retention().ms() : -1,
+                log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME);
+    }
+}
