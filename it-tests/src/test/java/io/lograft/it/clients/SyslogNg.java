@@ -61,7 +61,7 @@ final class SyslogNg implements AutoCloseable {
     }
 
     private static String foldersWith(String partOfName) throws IOException {
-        try (Stream<Path> files = Files.walk(HOME)) {
+        try (Stream<Path> files = Files.walk(HOME.toRealPath())) {
             return files.filter(file -> file.getFileName().toString().contains(partOfName))
                     .map(file -> file.getParent().toString())
                     .distinct()
