@@ -13,6 +13,8 @@ import io.lograft.model.Failure;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordFault;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
@@ -68,11 +70,16 @@ record RestSchemaCheck(
         return found;
     }
 
-    /** A sender over HTTP rarely has the serializer that the validation advises. */
-    private static Failure failure(String topic, RecordFault fault) {
-        String message = fault.message()
-                .replaceFirst("^(its value names no schema); .*", "$1; post JSON with schema=" + topic + "-value")
-                .replaceFirst("^(its key names no schema); .*", "$1; post JSON with key_schema=" + topic + "-key");
-        return new Failure(ErrorCode.INVALID_REQUEST, "it fails schema validation: " + message);
+    /** A sender over HTTP rarely has a serializer, so the failure names the parameters that replace one. */
+    private Failure failure(String topic, RecordFault fault) {
+        List<String> parameters = new ArrayList<>();
+        if (rules.value().depth() != TopicSchemaValidationRules.Depth.NONE) {
+            parameters.add("schema=" + topic + "-value");
+        }
+        if (rules.key().depth() != TopicSchemaValidationRules.Depth.NONE) {
+            parameters.add("key_schema=" + topic + "-key");
+        }
+        return new Failure(ErrorCode.INVALID_REQUEST, "it fails schema validation: " + fault.message())
+                .withSuffix("; without a serializer, post JSON with " + String.join("&", parameters));
     }
 }
