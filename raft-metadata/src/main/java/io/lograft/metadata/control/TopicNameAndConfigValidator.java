@@ -1,5 +1,7 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
