@@ -70,6 +70,7 @@ final class RemoteLogMetadataCodec {
                 .setDeletedMs(deleted.deletedMs())
                 .setIsPurging(deleted.isPurging())
                 .setNextEpoch(deleted.nextEpoch())
+                .setWasNameReused(deleted.wasNameReused())
                 .setUploadedTails(
                         deleted.uploadedTails().signum() == 0
                                 ? ByteString.EMPTY
@@ -126,6 +127,7 @@ final class RemoteLogMetadataCodec {
                 stored.getDeletedMs(),
                 stored.getIsPurging(),
                 stored.getNextEpoch(),
-                new BigInteger(1, stored.getUploadedTails().toByteArray()));
+                new BigInteger(1, stored.getUploadedTails().toByteArray()),
+                stored.getWasNameReused());
     }
 }

@@ -405,7 +405,8 @@ public sealed interface MetadataCommand {
                 default -> List.of();
             };
             if ((step instanceof RestoreStep.Undelete undelete && undelete.exchanges())
-                    || topics.stream().anyMatch(shape -> shape.topic().growth().incarnation() > 0)) {
+                    || topics.stream()
+                            .anyMatch(shape -> shape.topic().growth().incarnation() > 0 || shape.wasNameReused())) {
                 return Feature.TOPIC_INCARNATIONS.version();
             }
             if (step instanceof RestoreStep.AdoptReplicas

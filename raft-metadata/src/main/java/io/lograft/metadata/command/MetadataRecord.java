@@ -443,6 +443,7 @@ public sealed interface MetadataRecord {
      * @param isPurging objects may be gone, so the topic can no longer be restored
      * @param nextEpoch at which its partitions continue if it is restored; above all epochs that they have had
      * @param uploadedTails has a bit for each partition that has uploaded its last record while it was sealed
+     * @param wasNameReused another topic has had the name since, and has been deleted too
      */
     record DeletedTopicRecord(
             TopicRecord topic,
@@ -451,7 +452,8 @@ public sealed interface MetadataRecord {
             long deletedMs,
             boolean isPurging,
             int nextEpoch,
-            BigInteger uploadedTails)
+            BigInteger uploadedTails,
+            boolean wasNameReused)
             implements MetadataRecord {
         /** Creates a record in which no partition is known to be fully uploaded. */
         public DeletedTopicRecord(
@@ -461,7 +463,7 @@ public sealed interface MetadataRecord {
                 long deletedMs,
                 boolean isPurging,
                 int nextEpoch) {
-            this(topic, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch, BigInteger.ZERO);
+            this(topic, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch, BigInteger.ZERO, false);
         }
 
         public boolean hasTail(int partition) {
@@ -480,7 +482,13 @@ public sealed interface MetadataRecord {
                     deletedMs,
                     isPurging,
                     laterEpoch,
-                    uploadedTails.setBit(partition));
+                    uploadedTails.setBit(partition),
+                    wasNameReused);
+        }
+
+        public DeletedTopicRecord withNameReused() {
+            return new DeletedTopicRecord(
+                    topic, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch, uploadedTails, true);
         }
 
         /**
@@ -494,11 +502,21 @@ public sealed interface MetadataRecord {
                     replicationFactor,
                     isPurging ? deletedMs : 0,
                     isPurging,
-                    Math.max(nextEpoch, epochMin));
+                    Math.max(nextEpoch, epochMin),
+                    BigInteger.ZERO,
+                    wasNameReused);
         }
 
         public DeletedTopicRecord with(TopicRecord changed) {
-            return new DeletedTopicRecord(changed, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch);
+            return new DeletedTopicRecord(
+                    changed,
+                    partitionCount,
+                    replicationFactor,
+                    deletedMs,
+                    isPurging,
+                    nextEpoch,
+                    BigInteger.ZERO,
+                    wasNameReused);
         }
 
         @Override

@@ -137,7 +137,8 @@ final class RemoteLogMetadataCommandHandler {
                 deletedMs,
                 isPurging,
                 marker.nextEpoch(),
-                marker.uploadedTails());
+                marker.uploadedTails(),
+                marker.wasNameReused());
     }
 
     /** Compaction sees only local records, so it would remove a tombstone and leave its key's value in the bucket. */

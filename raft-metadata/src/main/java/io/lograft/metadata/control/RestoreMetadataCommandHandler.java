@@ -82,10 +82,10 @@ public final class RestoreMetadataCommandHandler {
                             + " cannot be restored: it was purged or remote.storage.delete.delay.ms has passed, and its objects are being deleted");
         }
         String wanted = step.newName().isEmpty() ? name : step.newName();
+        boolean isRenamed = deleted.wasNameReused() || (!wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS));
         return image.topic(wanted)
                 .map(holder -> exchange(image, step, deleted, holder))
-                .orElseGet(() -> bringBack(
-                        image, step, deleted, wanted, !wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS)));
+                .orElseGet(() -> bringBack(image, step, deleted, wanted, isRenamed));
     }
 
     /** Both topics change in one step, so that no client can create the name in between. */
@@ -175,7 +175,8 @@ public final class RestoreMetadataCommandHandler {
                 deleted.deletedMs(),
                 deleted.isPurging(),
                 deleted.nextEpoch(),
-                deleted.uploadedTails());
+                deleted.uploadedTails(),
+                deleted.wasNameReused());
     }
 
     /**

@@ -139,6 +139,7 @@ final class TopicMetadataCommandHandler {
         List<MetadataRecord> records = new ArrayList<>(DeletedTopicSealer.sealOrRemove(image, topic.get()));
         image.mirrors().link(id).ifPresent(link -> records.add(new MetadataRecord.RemoveLinkRecord(id)));
         RemoteLogMetadataCommandHandler.markerOf(image, topic.get()).ifPresent(records::add);
+        records.addAll(TopicNameExchange.markPredecessors(image, topic.get()));
         return new MetadataCommandResult(
                 records,
                 MetadataCommandReply.ok(new MetadataCommandReply.TopicOutcome(

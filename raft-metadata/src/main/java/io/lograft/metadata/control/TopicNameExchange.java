@@ -1,6 +1,8 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -63,6 +65,18 @@ public final class TopicNameExchange {
         return topic.incarnation() > 0
                 || topic.restoredEpoch() > 0
                 || !topic.growth().renamedEpochs().isEmpty();
+    }
+
+    /**
+     * Returns the records that note, in the deleted topics of the same name, that this one is deleted too. Producers
+     * have gone on counting in it, so a restore must end their sequences as an exchange does.
+     */
+    static List<DeletedTopicRecord> markPredecessors(ClusterImage image, TopicImage holder) {
+        return image.remote().deletedTopics().values().stream()
+                .filter(deleted -> deleted.topic().name().equals(holder.name()))
+                .filter(deleted -> !deleted.wasNameReused() && image.supports(Feature.TOPIC_INCARNATIONS))
+                .map(DeletedTopicRecord::withNameReused)
+                .toList();
     }
 
     /** Returns the records that move the topic to its new name. */

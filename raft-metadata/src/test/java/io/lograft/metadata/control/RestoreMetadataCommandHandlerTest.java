@@ -82,6 +82,23 @@ final class RestoreMetadataCommandHandlerTest {
     }
 
     @Test
+    void aRestoreEndsTheSequencesIfAnotherTopicHasHadTheNameAndIsGone() {
+        PartitionId deleted = deleteOrders(MetadataVersion.LATEST);
+        world.topic("orders", 1, 3, Map.of());
+        world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        world.submit(new MetadataCommand.AdvanceDeletedTopic(
+                deleted.topic(), MetadataCommand.AdvanceDeletedTopic.Step.DATED, 5_000));
+        var marker = world.image().remote().deletedTopics().get(deleted.topic());
+        assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(marker)))
+                .isEqualTo(marker);
+
+        exchange(deleted);
+
+        assertThat(world.image().topic("orders").orElseThrow().growth().renamedEpochs())
+                .containsExactly(world.partition(deleted).leaderEpoch());
+    }
+
+    @Test
     void aRestoreUnderAFreeNameKeepsTheSequences() {
         exchange(deleteOrders(MetadataVersion.LATEST));
 

@@ -47,7 +47,8 @@ final class ClusterRestorePlan {
                     shape.deletedMs(),
                     shape.isPurging(),
                     shape.nextEpoch(),
-                    shape.uploadedTails());
+                    shape.uploadedTails(),
+                    shape.wasNameReused());
         }
     }
 
