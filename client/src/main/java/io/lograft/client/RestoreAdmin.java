@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import com.google.protobuf.ByteString;
+import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -43,6 +44,8 @@ public final class RestoreAdmin {
 
     private static final int NEW_NAMES_FROM_VERSION = 6;
 
+    private final Session session;
+    private final Duration requestTimeout;
     private final AdminCalls calls;
 
     /** How a restored cluster treats the source cluster's objects in remote storage. */
@@ -157,7 +160,16 @@ public final class RestoreAdmin {
      */
     public record SavedPoint(Instant time, int groupCount, int queueCount, List<String> topicsWithoutUploads) {}
 
-    RestoreAdmin(AdminCalls calls) {
+    /**
+     * What has become of a replaced topic's committed records, in all calls together.
+     *
+     * @param refusedCount records that the restored topic does not accept, for their size, schema or timestamp
+     */
+    public record CopiedRecords(long copiedCount, long refusedCount) {}
+
+    RestoreAdmin(Session session, Duration requestTimeout, AdminCalls calls) {
+        this.session = session;
+        this.requestTimeout = requestTimeout;
         this.calls = calls;
     }
 
@@ -192,8 +204,8 @@ public final class RestoreAdmin {
 
     /**
      * Recreates a deleted topic with its settings, its records and the offsets of its groups. A topic that was
-     * created under its name since keeps its records under another name, which {@link #restoreTopicAs} reports. Throws
-     * with UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS if that topic cannot be renamed, or with RESTORE_FAILED if it is
+     * created under its name since keeps its records under another name, which {@link #restoreTopicAs} reports for
+     * {@link #copyReplacedRecords}. Throws with UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS if that topic cannot be renamed, or with RESTORE_FAILED if it is
      * too late or the name is ambiguous.
      */
     public RestoredTopic restoreTopic(String name) {
@@ -229,6 +241,21 @@ public final class RestoreAdmin {
                 List.copyOf(response.getNotesList()),
                 response.getIsComplete(),
                 Optional.of(response.getReplacedTopic()).filter(replaced -> !replaced.isEmpty()));
+    }
+
+    /**
+     * Appends the committed records of the report's replaced topic, if it has one, to the restored topic. They follow
+     * the records that were written since the restore, so in a compacted topic they may replace newer values. It waits
+     * for open transactions, and leaves the replaced topic as it is.
+     *
+     * <p>After a failure or a crash, call it again within a day, as the same user. No record is then lost or written
+     * twice. Needs permission to read the replaced topic and a group of the same name, and to write the restored topic.
+     */
+    public CopiedRecords copyReplacedRecords(RestoredTopicReport report) {
+        return report.replacedTopic()
+                .map(replaced -> ReplacedRecordCopier.copy(
+                        session, requestTimeout, replaced, report.topic().name()))
+                .orElse(new CopiedRecords(0, 0));
     }
 
     /**

@@ -8,21 +8,17 @@ import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.TextTable;
-import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftException;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.BackupContents;
 import io.lograft.client.RestoreAdmin.RestoredCluster;
 import io.lograft.client.RestoreAdmin.RestoredTopic;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicId;
-import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,7 +37,8 @@ public final class RestoreCommands {
             List<RestoreRiskFormatter.Risk> groupsAtRisk,
             List<String> notes,
             boolean complete,
-            Optional<String> replacedTopic) {}
+            Optional<String> replacedTopic,
+            Optional<RestoreAdmin.CopiedRecords> replacedRecords) {}
 
     private record ClusterOutcome(
             boolean executed,
@@ -112,7 +109,8 @@ public final class RestoreCommands {
             footer = {
                 "",
                 "The topic must have had remote.storage.enable=true. It is kept for a day by default.",
-                "If a client has created the name again, that topic is renamed, and keeps its records.",
+                "If a client has created the name again, that topic is renamed, and its records are copied.",
+                "If the copying is interrupted, repeat the command.",
                 "",
                 "Examples:",
                 "  lograft storage status",
@@ -127,20 +125,29 @@ public final class RestoreCommands {
                 description = "Restore it under this name, and leave its former name to the topic that has it now.")
         private String newName;
 
+        @Option(
+                names = "--replaced-records",
+                paramLabel = "copy|leave",
+                description = "What to do with the records of a topic that has taken the name."
+                        + " Default: copy, unless the restored topic is compacted.")
+        private ReplacedTopicStep.Choice choice;
+
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
 
             RestoreAdmin.RestoredTopicReport report =
                     cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
+            Optional<ReplacedTopicStep.Outcome> replaced = report.replacedTopic()
+                    .map(other -> new ReplacedTopicStep(context, cluster, report).run(Optional.ofNullable(choice)));
             TopicOutcome json = new TopicOutcome(
                     json(topic),
                     RestoreRiskFormatter.json(report.groupsAtRisk()),
                     report.notes(),
                     report.isComplete(),
-                    report.replacedTopic());
-            Optional<String> advice = report.replacedTopic().map(replaced -> adviceOnReplaced(cluster, replaced));
-            return CliCommandResult.of(json, out -> {
+                    report.replacedTopic(),
+                    replaced.flatMap(ReplacedTopicStep.Outcome::copied));
+            CliCommandResult result = CliCommandResult.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 if (report.isComplete()) {
                     out.println("all records are back, and its groups and queues continue where they were");
@@ -148,7 +155,7 @@ public final class RestoreCommands {
                     out.print(table(List.of(topic)));
                 }
                 report.notes().forEach(note -> out.println("note: " + note));
-                advice.ifPresent(note -> out.println("note: " + note));
+                replaced.ifPresent(outcome -> outcome.notes().forEach(note -> out.println("note: " + note)));
                 if (!topic.name().equals(name)) {
                     out.println(
                             "note: groups and queues find the old records only under the new name; for a queue, run:"
@@ -159,20 +166,10 @@ public final class RestoreCommands {
                 }
                 RestoreRiskFormatter.lines(report.groupsAtRisk()).forEach(out::println);
             });
-        }
-
-        /** The restore is done by now, so a failure to look at the other topic must not fail the command. */
-        private String adviceOnReplaced(Lograft cluster, String replaced) {
-            String unread = "groups and queues of " + name + " do not read the records of " + replaced;
-            try (Consumer reader = cluster.consumer()) {
-                List<TopicPartition> partitions = reader.partitionsOf(replaced);
-                Map<TopicPartition, Long> starts = reader.beginningOffsets(partitions);
-                return starts.equals(reader.endOffsets(partitions))
-                        ? "it is empty; to delete it, run: lograft topic delete " + replaced
-                        : unread + "; copy those that they still need";
-            } catch (LograftException e) {
-                return unread + "; whether it has any is unknown: " + e.getMessage();
-            }
+            return result.then(
+                    () -> replaced.flatMap(ReplacedTopicStep.Outcome::failure).ifPresent(failure -> {
+                        throw failure;
+                    }));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.client.queue.Delivery;
@@ -13,6 +14,7 @@ import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
@@ -101,6 +104,7 @@ class UndeleteWithClientsTest {
 
             members.awaitAll(after);
             members.assertEachHas(unread);
+            assertThat(read("orders")).endsWith("after9").containsOnlyOnceElementsOf(between);
             assertThat(read(replaced)).isEqualTo(between);
 
             operator.runs("topic create reserved" + TIERED);
@@ -119,7 +123,7 @@ class UndeleteWithClientsTest {
     }
 
     @Test
-    void anIdempotentProducerOfLibrdkafkaContinuesAfterAnExchange() throws Exception {
+    void anIdempotentProducerOfLibrdkafkaContinuesAfterAnotherTopicHasHadTheName() throws Exception {
         ExampleClients.buildOrSkip("python");
         operator.runs("topic create orders" + TIERED);
         Process producer = new ProcessBuilder(ExampleClients.python(), "-c", WRITE_EACH_LINE, brokers.kafkaBootstrap())
@@ -133,11 +137,69 @@ class UndeleteWithClientsTest {
             String replaced = restore("orders");
             write(producer, "after");
 
-            assertThat(read("orders")).containsExactly("before", "after");
+            assertThat(read("orders")).containsExactly("before", "between", "after");
             assertThat(read(replaced)).containsExactly("between");
+
+            operator.runs("topic delete orders");
+            operator.runs("topic create orders -p 1 -r 1");
+            write(producer, "deleted by hand");
+            operator.runs("topic delete orders");
+            operator.runs("topic restore orders");
+            write(producer, "last");
+
+            assertThat(read("orders")).containsExactly("before", "between", "after", "last");
         } finally {
             producer.destroyForcibly();
         }
+    }
+
+    @Test
+    void eachCommittedRecordOfTheOtherTopicIsCopiedOnceAlsoIfTheCommandIsRepeated() throws Exception {
+        operator.runs("topic create orders -p 3 -r 1 -c remote.storage.enable=true -c max.message.bytes=2000");
+        operator.runs("topic delete orders");
+        operator.runs("topic create orders -p 1 -r 1");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
+                TransactionalProducer producer = cluster.transactionalProducer("writer")) {
+            operator.pipes("plain\n" + "too large".repeat(500), "produce orders");
+            producer.begin();
+            producer.send(ProducerRecord.of("orders", "aborted")).join();
+            producer.abort();
+            producer.begin();
+            producer.send(ProducerRecord.of("orders", "key", "committed late")).join();
+
+            CompletableFuture<Shell.Result> first = CompletableFuture.supplyAsync(
+                    () -> operator.tries("topic restore orders"), Thread.ofPlatform()::start);
+            operator.sees("group list", "orders-replaced-");
+            producer.commit();
+            assertThat(first.get().out()).contains("copied 2 records");
+            assertThat(first.get().err()).contains("refuses 1 record");
+
+            // This is what a kill leaves after the records are written, and before their offsets are committed.
+            cluster.admin().groups().delete(replacedIn(first.get().out()));
+            assertThat(operator.tries("topic restore orders").err()).contains("refuses 1 record");
+            assertThat(operator.tries("topic restore orders").out()).contains("copied 2 records");
+            operator.runs("topic restore orders --replaced-records leave");
+
+            assertThat(read("orders")).containsExactlyInAnyOrder("plain", "committed late");
+        }
+    }
+
+    @Test
+    void aCompactedTopicGetsTheOtherRecordsOnlyOnRequest() {
+        operator.runs("topic create prices -c cleanup.policy=compact" + TIERED);
+        operator.runs("topic delete prices");
+        operator.runs("topic create prices -p 1 -r 1");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
+                Producer producer = cluster.producer()) {
+            producer.send(ProducerRecord.of("prices", "tea", "3")).join();
+        }
+
+        String output = operator.runs("topic restore prices");
+        assertThat(output).contains("could replace newer values");
+        assertThat(read("prices")).isEmpty();
+
+        operator.runs(output.replaceAll("(?s).*(topic restore prices .* copy).*", "$1"));
+        assertThat(read("prices")).containsExactly("3");
     }
 
     @Test
@@ -160,7 +222,8 @@ class UndeleteWithClientsTest {
             // The same worker holds the same offset under the same name.
             String ofNew = receive(worker, "new").receipt();
             settle(http, ofOld).assertIs(409, "LEASE_LOST");
-            assertThat(read(restore("jobs"))).containsExactly("new");
+            assertThat(operator.runs("topic restore jobs --replaced-records leave"))
+                    .contains("its records are not copied");
             String ofRestored = receive(worker, "old").receipt();
             settle(http, ofNew).assertIs(409, "LEASE_LOST");
             settle(http, ofRestored).assertIs(200);
@@ -180,8 +243,12 @@ class UndeleteWithClientsTest {
     /** Returns the new name of the replaced topic, which must have records. */
     private String restore(String topic) {
         String output = operator.runs("topic restore " + topic);
-        assertThat(output).contains("copy those that they still need");
-        return output.replaceAll("(?s).*read-only topic (\\S+), .*", "$1");
+        assertThat(output).contains("from it to the end of " + topic);
+        return replacedIn(output);
+    }
+
+    private static String replacedIn(String output) {
+        return output.replaceAll("(?s).*read-only topic (\\S+).*", "$1");
     }
 
     private List<String> read(String topic) {
@@ -267,7 +334,7 @@ class UndeleteWithClientsTest {
          * Requires that each group has read these records from the present topic, after the last of the replaced one.
          */
         void assertEachHas(List<String> values) {
-            seen.forEach((group, own) -> assertThat(own.subList(own.lastIndexOf("between29"), own.size()))
+            seen.forEach((group, own) -> assertThat(own.subList(own.indexOf("between29"), own.size()))
                     .as(group)
                     .containsAll(values));
         }

@@ -12,13 +12,13 @@ import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 
 /**
  * Handles the web console's requests that create, configure, grow, delete or restore a topic, or produce a record to
@@ -72,9 +72,13 @@ record ConsoleTopicActions(ConsoleRequest visit) {
                         name,
                         Optional.of(TopicId.parse(query.required("id"))),
                         query.text("as").isEmpty() ? name : query.text("as"));
-        return new Restored(
-                Stream.concat(report.notes().stream(), RestoreRiskFormatter.lines(report.groupsAtRisk()).stream())
-                        .toList());
+        List<String> warnings = new ArrayList<>(report.notes());
+        warnings.addAll(RestoreRiskFormatter.lines(report.groupsAtRisk()));
+        // A copy can take long and needs memory, so it does not run in the broker.
+        report.replacedTopic()
+                .ifPresent(replaced -> warnings.add("to copy its records to " + name + ", run: lograft topic restore "
+                        + name + " --id " + report.topic().id()));
+        return new Restored(warnings);
     }
 
     void purge() {

@@ -33,6 +33,9 @@ public record TopicRestore(RestoreContext context) {
     /** The topic is back by then, and its client must hear of that before it gives the attempt up. */
     private static final long WRITERS_WAIT_MS = 3_000;
 
+    /** After a day, the leaders may have forgotten which records of a replaced topic were copied. */
+    private static final long REPEATABLE_MS = 86_400_000;
+
     /** What a restore does if another topic has the deleted topic's name. */
     public enum NameConflict {
         REFUSE,
@@ -68,9 +71,22 @@ public record TopicRestore(RestoreContext context) {
         });
     }
 
-    /** The one deleted topic of this name. */
+    /**
+     * Returns the one deleted topic of this name. If there is none, it returns the topic that has just taken the name
+     * back from another one, so that a repeated command can finish copying that one's records.
+     */
     public CompletableFuture<TopicId> find(String name) {
-        return context.currentImage().thenApply(image -> choose(image, name, Optional.empty()));
+        return context.currentImage()
+                .thenApply(image -> image.topic(name)
+                        .filter(topic -> !image.remote().hasRestorable(name)
+                                && context.clock().wallMs() - topic.growth().resumedMs() < REPEATABLE_MS
+                                && replacedBy(topic, image).isPresent())
+                        .map(TopicImage::id)
+                        .orElseGet(() -> choose(image, name, Optional.empty())));
+    }
+
+    private static Optional<TopicImage> replacedBy(TopicImage restored, ClusterImage image) {
+        return image.topic(TopicNameExchange.nameOfReplaced(restored.name(), restored.id(), restored.incarnation()));
     }
 
     /** Ends a deleted topic's delay. {@code guarded} leads to the quorum, unless deletions are turned off. */
@@ -96,10 +112,10 @@ public record TopicRestore(RestoreContext context) {
                                 RestoreMetadataCommandHandler.asDeletedTopic(topic),
                                 image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
-        image.topic(TopicNameExchange.nameOfReplaced(name, id, topic.incarnation()))
+        replacedBy(topic, image)
                 .ifPresent(replaced -> report.setReplacedTopic(replaced.name())
-                        .addNotes("another topic had the name " + name + "; it is now the read-only topic "
-                                + replaced.name() + ", and keeps its records"));
+                        .addNotes("the topic that had the name " + name + " meanwhile is now the read-only topic "
+                                + replaced.name()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return CompletableFuture.completedFuture(report.setIsComplete(true).build());
         }

@@ -107,6 +107,18 @@ final class TopicRestoreTest {
     }
 
     @Test
+    void theNameFindsATopicThatHasReplacedAnotherForADay() {
+        createAgain();
+        RestoreRig.outcome(broker, restore.restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE));
+
+        assertThat(RestoreRig.outcome(broker, restore.find("orders"))).isEqualTo(ORDERS.topic());
+
+        broker.clockAheadMs += 86_400_000;
+        assertThatThrownBy(() -> RestoreRig.outcome(broker, restore.find("orders")))
+                .hasMessageContaining("no deleted topic has its name");
+    }
+
+    @Test
     void itTakesItsNameBackAndARepeatedCallNamesTheReplacedTopicToo() {
         createAgain();
 
