@@ -212,6 +212,32 @@ final class MetadataQuorumTest {
         }
     }
 
+    @Test
+    void theLogAndTheCheckpointsOfTenTimesTheCommandsTakeNoMoreRoom() throws Exception {
+        try (TestVoters voters = new TestVoters(dir, 1, ONE, new QuorumConfig.Limits(50, 4 << 10, 256))) {
+            voters.startAll();
+            MetadataQuorum quorum = voters.controller();
+            BrokerRef broker = registered(quorum, 1);
+
+            // The purge runs in the background, and takes whole segments. So both histories get the same bounds.
+            for (int count : List.of(400, 3_600)) {
+                allocateMany(quorum, broker, count);
+                TestVoters.await(
+                        "a log of at most 300 entries", () -> quorum.image().index() - oldestLogIndex(1) <= 300);
+                TestVoters.await("at most 40 files of Raft", () -> raftFileCount(1) <= 40);
+            }
+        }
+    }
+
+    /** Counts the segments of the log, and the files of the checkpoints. */
+    private long raftFileCount(int id) {
+        try (Stream<Path> files = Files.walk(dir.resolve("voter-" + id).resolve("raft"))) {
+            return files.filter(Files::isRegularFile).count();
+        } catch (IOException | UncheckedIOException e) {
+            return Long.MAX_VALUE; // A file went away while we looked.
+        }
+    }
+
     private static void allocateMany(MetadataQuorum quorum, BrokerRef broker, int count) throws Exception {
         List<CompletableFuture<MetadataCommandReply>> replies = new ArrayList<>();
         for (int i = 0; i < count; i++) {

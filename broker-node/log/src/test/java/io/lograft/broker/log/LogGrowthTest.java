@@ -8,6 +8,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.ForwardingStore;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.retention.OverdueRecordSearch;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.record.BatchBuilder;
@@ -15,6 +16,8 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +123,66 @@ final class LogGrowthTest {
         });
     }
 
+    @Test
+    void aRepairReadsOnlyTheDamagedSegmentAndTheMissingBatch() throws IOException {
+        assertDoesNotGrow(aged -> {
+            AgedLog peer = new AgedLog((int) aged.log().logEndOffset());
+            long offset = aged.log().segments().reversed().get(2).baseOffset();
+            aged.store.disk.flipBit(
+                    new PartitionFiles(aged.store, LogHarness.NAME.toString()).path(offset, PartitionFiles.LOG_SUFFIX),
+                    500,
+                    1);
+            aged.log().damage().record(aged.log().damage().verify(offset, 4 << 10));
+            assertThat(aged.log().damage().ranges()).hasSize(1);
+
+            peer.store.recordBytes = 0;
+            long ownBytes = aged.recordBytesReadBy(() -> Repairs.fillFrom(aged.log(), peer.log()));
+
+            assertThat(aged.log().damage().known().isEmpty()).isTrue();
+            assertThat(ownBytes).isGreaterThan(VALUE.length);
+            return ownBytes + peer.store.recordBytes;
+        });
+    }
+
+    @Test
+    void aReplayReadsNoMoreOfAJournalThatWasReusedMoreOften() throws IOException {
+        long young = mostBytesReadByReplay(BATCHES);
+
+        assertThat(mostBytesReadByReplay(10 * BATCHES)).isLessThanOrEqualTo(young + young / 2);
+    }
+
+    /** A replay depends on how full the journal is, so the power fails at several points of its last round. */
+    private static long mostBytesReadByReplay(int batches) throws IOException {
+        CountingStore store = new CountingStore(new FaultyFileStore());
+        LogHarness harness = LogHarness.created(store, CONFIG);
+        WriteAheadJournal journal = harness.directory.beginJournal(64 << 10).orElseThrow();
+        long mostBytes = 0;
+        int journaledCount = 0;
+        for (int count = 1; count <= batches; count++) {
+            harness.append(Batches.of(1_000, "x".repeat(VALUE.length)), 1, 1_000);
+            journaledCount += JournalFlushes.flush(Optional.of(journal), List.of(harness.log));
+            JournalFlushes.release(journal);
+            if (count % 16 == 0) {
+                harness.checkpoint(count);
+            }
+            if (count > batches - 64 && count % 8 == 7) {
+                CountingStore crashed = new CountingStore(store.disk.copy());
+                crashed.disk.crash(FaultyFileStore.Loss.ALL, 0);
+                try (LogDirectory directory = LogDirectory.open(crashed, "boot-2")) {
+                    directory.beginWriting();
+                    assertThat(directory
+                                    .openPartition(LogHarness.NAME, CONFIG, 1_000)
+                                    .logEndOffset())
+                            .isEqualTo(count);
+                }
+                assertThat(crashed.journalBytes).isPositive();
+                mostBytes = Math.max(mostBytes, crashed.journalBytes + crashed.recordBytes);
+            }
+        }
+        assertThat(journaledCount).isGreaterThan(batches / 2);
+        return mostBytes;
+    }
+
     private interface Cost {
         long of(AgedLog aged) throws IOException;
     }
@@ -137,7 +200,7 @@ final class LogGrowthTest {
 
     /** A log with a batch an hour, each of a new producer, and three leaders a day. */
     private static final class AgedLog {
-        private final CountingStore store = new CountingStore();
+        private final CountingStore store = new CountingStore(new FaultyFileStore());
         private final LogHarness harness = LogHarness.created(store, CONFIG);
         private long nowMs;
 
@@ -175,10 +238,13 @@ final class LogGrowthTest {
     }
 
     private static final class CountingStore extends ForwardingStore {
+        private final FaultyFileStore disk;
         private long recordBytes;
+        private long journalBytes;
 
-        CountingStore() {
-            super(new FaultyFileStore());
+        CountingStore(FaultyFileStore disk) {
+            super(disk);
+            this.disk = disk;
         }
 
         @Override
@@ -188,6 +254,7 @@ final class LogGrowthTest {
                 public int read(ByteBuffer target, long position) throws IOException {
                     int bytes = super.read(target, position);
                     recordBytes += path.endsWith(PartitionFiles.LOG_SUFFIX) ? Math.max(0, bytes) : 0;
+                    journalBytes += path.endsWith(".journal") ? Math.max(0, bytes) : 0;
                     return bytes;
                 }
             };

@@ -11,6 +11,7 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
@@ -21,6 +22,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.Growth;
+import io.lograft.testing.ReachableObjects;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
@@ -63,6 +66,7 @@ final class MirrorTopicSyncTest {
             Clock.SYSTEM,
             new Random(1)::nextLong);
     private boolean refusesTopics;
+    private long commandCount;
 
     @BeforeEach
     void mirrorOrders() {
@@ -164,6 +168,39 @@ final class MirrorTopicSyncTest {
                 .containsEntry("offset.gaps", "5,2000000000;");
     }
 
+    @Test
+    void topicsThatHaveComeAndGoneCostTheNextRoundNothing() {
+        Growth.assertNone(
+                10,
+                step -> {
+                    commandCount = 0;
+                    offer("guest-" + step, new TopicId(8, step));
+                    assertThat(sync(FIRST).apply().join()).isEmpty();
+                    topics.remove("guest-" + step);
+                    assertThat(sync(FIRST).apply().join()).isEmpty();
+                    assertThat(metadata.submit(new MetadataCommand.DeleteTopic("guest-" + step, Optional.empty()))
+                                    .join()
+                                    .isOk())
+                            .isTrue();
+                    purgeDeletedTopics();
+                },
+                () -> Map.of(
+                        "commands",
+                        commandCount,
+                        "metadata records",
+                        (long) metadata.image().toRecords().size(),
+                        "objects of a round",
+                        ReachableObjects.count(sync(FIRST), context)));
+    }
+
+    private void purgeDeletedTopics() {
+        for (TopicId id : metadata.image().remote().deletedTopics().keySet()) {
+            for (AdvanceDeletedTopic.Step step : AdvanceDeletedTopic.Step.values()) {
+                metadata.submit(new AdvanceDeletedTopic(id, step, 1)).join();
+            }
+        }
+    }
+
     private void sourceHasMirrored(String state, String endOffsets) {
         settings.put("mirror.state", state);
         settings.put("mirror.source.cluster.ids", FuzzedBroker.CLUSTER);
@@ -204,6 +241,7 @@ final class MirrorTopicSyncTest {
     }
 
     private CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
+        commandCount++;
         return refusesTopics && command instanceof MetadataCommand.AlterMirror(MirrorChange.LinkNew link)
                 ? CompletableFuture.completedFuture(MetadataCommandReply.refused(
                         ErrorCode.POLICY_VIOLATION,

@@ -7,7 +7,10 @@ import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.damage.RepairBatchPolicy;
 import io.lograft.model.BrokerId;
+import io.lograft.testing.Growth;
+import io.lograft.testing.ReachableObjects;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +124,24 @@ final class ReplicaRepairCoreTest {
         core.requestGiveUp();
         round(new RepairBatchPolicy.Missing(20));
         assertThat(next()).contains(new RepairStep.DecideGiveUp(List.of(SECOND)));
+    }
+
+    @Test
+    void rangesThatWereUnavailableAndHaveExpiredLeaveNothing() {
+        Growth.assertNone(
+                10,
+                step -> {
+                    DamagedRange range = new DamagedRange(1_000L * step, 1_000L * step + 10);
+                    damage = new KnownDamage(List.of(range), List.of(), List.of());
+                    assertThat(next()).containsInstanceOf(RepairStep.Inspect.class);
+                    assertThat(next()).contains(new RepairStep.Fill(range.startOffset(), FIRST));
+                    core.answered(FIRST, new RepairBatchPolicy.Missing(range.endOffset()), range.endOffset());
+                    assertThat(next()).contains(new RepairStep.MarkUnavailable(List.of(range)));
+                    damage = KnownDamage.NONE;
+                    nowMs += ReplicaRepairCore.GRACE_MS;
+                    assertThat(next()).isEmpty();
+                },
+                () -> Map.of("objects", ReachableObjects.count(core)));
     }
 
     private void verifyHalf() {
