@@ -289,7 +289,9 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
             }
             case MirrorChangeOverEvent.StartsRead read -> onStarts(read.starts(), image, nowMs);
             case MirrorChangeOverEvent.GroupsRead read -> {
-                nameGroups(read.groups());
+                if (!request.isFailover() && !topics.isEmpty()) {
+                    notes.addAll(read.groups().notesAfterPromotion(topics.keySet(), copiedGroups));
+                }
                 yield succeed(read.groups());
             }
         };
@@ -319,21 +321,6 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
     private MirrorChangeOverEffect readGroups(ClusterImage image, long nowMs) {
         phaseEndMs = nowMs + READ_GROUPS_MS;
         return enterPhase(Phase.READ_GROUPS, image);
-    }
-
-    private void nameGroups(MirrorLocalOffsets here) {
-        if (request.isFailover() || topics.isEmpty()) {
-            return;
-        }
-        MirrorLocalOffsets.noteOn(copiedGroups, "these groups continue at the source's offsets")
-                .ifPresent(notes::add);
-        List<String> others = here.offsets().stream()
-                .filter(offset -> topics.containsKey(offset.partition().topic()))
-                .map(offset -> offset.group().name())
-                .filter(name -> !copiedGroups.contains(name))
-                .toList();
-        MirrorLocalOffsets.noteOn(others, "these groups continue at offsets that are not the source's")
-                .ifPresent(notes::add);
     }
 
     private MirrorChangeOverEffect onFailure(RequestFailedException error, ClusterImage image, long nowMs) {

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Where the groups and queues of this cluster stand in some of a mirror's topics. Pure.
@@ -126,6 +127,19 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
 
     private static Optional<TopicLink> linkOf(ClusterImage image, TopicPartition partition) {
         return image.topic(partition.topic()).flatMap(topic -> image.mirrors().link(topic.id()));
+    }
+
+    /** Returns sentences that say which readers of these promoted topics have the source's offsets, and which do not. */
+    List<String> notesAfterPromotion(Set<String> topics, Collection<String> copiedGroups) {
+        List<String> others = offsets.stream()
+                .filter(offset -> topics.contains(offset.partition().topic()))
+                .map(offset -> offset.group().name())
+                .filter(name -> !copiedGroups.contains(name))
+                .toList();
+        return Stream.concat(
+                        noteOn(copiedGroups, "these groups continue at the source's offsets").stream(),
+                        noteOn(others, "these groups continue at offsets that are not the source's").stream())
+                .toList();
     }
 
     /** Returns a sentence that ends with the names of these groups, or nothing if there are none. */
