@@ -104,6 +104,7 @@ final class FullMemoryPlanTest {
         features.writeAtSource(atSource, mirroredHere);
         MemoryPlanUsage full = fillToCommonLimit();
 
+        assertWritesRestorePoint();
         long liveBytes = brokers.liveHeapBytes(1);
         System.out.printf(
                 "%s%nlive heap: %d MiB, direct buffers: %d MiB%n", full, liveBytes >> 20, full.directBytes() >> 20);
@@ -132,8 +133,7 @@ final class FullMemoryPlanTest {
                 root,
                 "remote.storage.url=" + bucket.toUri(),
                 "remote.storage.upload.max.bytes.per.second=20000",
-                // A restore point holds a copy of all offsets, which the plan does not count.
-                "remote.storage.backup.interval.ms=3600000",
+                "remote.storage.backup.interval.ms=5000",
                 "log.cleaner.io.max.bytes.per.second=20000",
                 "log.cleaner.backoff.ms=500",
                 "log.retention.check.interval.ms=500",
@@ -280,6 +280,13 @@ final class FullMemoryPlanTest {
             return growUnfilled(usage, parts) && usage.bytesUntilCommonLimit() <= 0;
         });
         return last.get();
+    }
+
+    /** A point waits for the slow uploads, so they are turned off. Those that have begun keep their memory. */
+    private void assertWritesRestorePoint() {
+        cluster.admin().alterTopic("uploading", Map.of("remote.log.copy.disable", "true"), List.of());
+        assertThat(cluster.admin().restores().takeRestorePoint(FILL_MAX).groupCount())
+                .isGreaterThan(groupCount - ROUND);
     }
 
     private void assertServesAgain() throws IOException {

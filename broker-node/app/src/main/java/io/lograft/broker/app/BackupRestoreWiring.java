@@ -30,6 +30,7 @@ import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.RestoreVerificationTask;
 import io.lograft.broker.remote.restore.TopicRestore;
+import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.UserAclQuotaChangeService;
@@ -78,7 +79,10 @@ record BackupRestoreWiring(
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
                 new RestorePointWriter.PointSources(
-                        parts.session()::barrier, new RestorePointPeerClient(parts.peers())::query, registry),
+                        parts.session()::barrier,
+                        new RestorePointPeerClient(parts.peers())::query,
+                        registry,
+                        () -> new SpillBuffer(parts.config().storage().directories())),
                 legacy,
                 config.backupInterval().toMillis());
         register(backups.points(), metrics);
@@ -116,7 +120,7 @@ record BackupRestoreWiring(
                 parts.config().brokerId(),
                 new RestorePointQueryHandler(
                         parts.session()::image,
-                        offsetCollector(),
+                        new PagedOffsetCollector(parts.coordinators(), offsetCollector()),
                         partitions.offsets(),
                         parts.registry(),
                         remote.logs()),

@@ -48,7 +48,7 @@ public record OffsetBackupCollector(
                                 .toList());
     }
 
-    private GroupOffsetsForBackup ofGroups(Snapshot<GroupOffsetsSummary> shard) {
+    GroupOffsetsForBackup ofGroups(Snapshot<GroupOffsetsSummary> shard) {
         ClusterImage now = image.get();
         List<BackedUpGroupOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
@@ -76,7 +76,7 @@ public record OffsetBackupCollector(
                 .anyMatch(RestorePointBuilder::uploads);
     }
 
-    private GroupOffsetsForBackup ofQueues(Snapshot<QueueStateShard.Start> shard) {
+    GroupOffsetsForBackup ofQueues(Snapshot<QueueStateShard.Start> shard) {
         ClusterImage now = image.get();
         List<BackedUpGroupOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();

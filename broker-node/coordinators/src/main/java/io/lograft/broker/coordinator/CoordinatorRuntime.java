@@ -27,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -279,8 +280,17 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
 
     /** Takes a snapshot of each active core for a backup. Skips shards that are loading. */
     public <T> CompletableFuture<List<Snapshot<T>>> snapshots(Function<C, Collection<T>> query) {
+        return snapshots(partition -> true, query);
+    }
+
+    /** Takes a snapshot of the active cores of these partitions. */
+    public <T> CompletableFuture<List<Snapshot<T>>> snapshots(
+            IntPredicate partitions, Function<C, Collection<T>> query) {
         List<CompletableFuture<Collection<Snapshot<T>>>> parts = new ArrayList<>();
         shards.forEach((id, hosted) -> {
+            if (!partitions.test(id.partition())) {
+                return;
+            }
             Function<C, Collection<Snapshot<T>>> snapshot = core ->
                     List.of(new Snapshot<>(id.partition(), hosted.shard().epoch(), query.apply(core)));
             parts.add(CompletableFuture.supplyAsync(() -> hosted.shard().sample(snapshot), hosted.loop()));

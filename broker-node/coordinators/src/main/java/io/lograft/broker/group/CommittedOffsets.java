@@ -4,9 +4,7 @@ import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -22,7 +20,7 @@ final class CommittedOffsets {
     private static final int GROUP_BYTES = 300;
     private static final int OFFSET_BYTES = 180;
 
-    private final Map<String, SortedMap<PartitionId, StoredOffset>> byGroup = new HashMap<>();
+    private final SortedMap<String, SortedMap<PartitionId, StoredOffset>> byGroup = new TreeMap<>();
     private long offsetBytes;
 
     /**
@@ -79,7 +77,19 @@ final class CommittedOffsets {
 
     /** Returns the sorted ids of the groups that have offsets. */
     List<String> groups() {
-        return byGroup.keySet().stream().sorted().toList();
+        return List.copyOf(byGroup.keySet());
+    }
+
+    /** Returns a sorted view of the ids of the groups that have offsets, from this id on. */
+    Iterable<String> groupsFrom(String groupId) {
+        return Collections.unmodifiableSet(byGroup.tailMap(groupId).keySet());
+    }
+
+    /** Returns the estimated heap size of a copy of the group's offsets, in which each has the group's id. */
+    long sizeOfCopy(String groupId) {
+        return storedOffsets(groupId).values().stream()
+                .mapToLong(kept -> groupId.length() + sizeOf(kept.committed().metadata()))
+                .sum();
     }
 
     /** Returns a copy of the group's offsets. */

@@ -1,9 +1,11 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -75,11 +77,37 @@ final class GroupQueryHandler {
      * restored before the next backup.
      */
     Collection<GroupOffsetsSummary> offsetSummariesForBackup(GroupCoordinatorTopicView topics) {
-        return offsetSummaries(groupId -> {
-            SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
-            saved.keySet().removeIf(partition -> topics.isCutByRestore(partition));
-            return saved;
-        });
+        return offsetSummaries(groupId -> offsetsForBackup(groupId, topics));
+    }
+
+    /** Returns the offsets to back up from a group on, until they take {@code bytesMax}. A group is never split. */
+    GroupOffsetsPage offsetsPageForBackup(String fromGroup, long bytesMax, GroupCoordinatorTopicView topics) {
+        List<GroupOffsetsSummary> page = new ArrayList<>();
+        Optional<String> nextGroup = Optional.empty();
+        long sizeBytes = 0;
+        for (String groupId : offsets.groupsFrom(fromGroup)) {
+            if (sizeBytes >= bytesMax) {
+                nextGroup = Optional.of(groupId);
+                break;
+            }
+            sizeBytes += offsets.sizeOfCopy(groupId);
+            if (overview(groupId).kind() != GroupKind.SHARE) {
+                page.add(new GroupOffsetsSummary(
+                        groupId, 0, CommittedOffset.positions(offsetsForBackup(groupId, topics)), Set.of(), List.of()));
+            }
+        }
+        if (fromGroup.isEmpty()) {
+            pending.groups()
+                    .forEach(groupId -> page.add(
+                            new GroupOffsetsSummary(groupId, 0, Map.of(), Set.of(), pending.describe(groupId))));
+        }
+        return new GroupOffsetsPage(page, nextGroup);
+    }
+
+    private SortedMap<PartitionId, CommittedOffset> offsetsForBackup(String groupId, GroupCoordinatorTopicView topics) {
+        SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
+        saved.keySet().removeIf(topics::isCutByRestore);
+        return saved;
     }
 
     private Collection<GroupOffsetsSummary> offsetSummaries(

@@ -405,6 +405,11 @@ public final class GroupShard {
         return views.offsetSummariesForBackup(topics);
     }
 
+    /** Returns a page of the offsets for a backup. It ends with the group with which it reaches {@code bytesMax}. */
+    public GroupOffsetsPage offsetsPageForBackup(String fromGroup, long bytesMax) {
+        return views.offsetsPageForBackup(fromGroup, bytesMax, topics);
+    }
+
     /**
      * The monotonic time and the wall-clock time of one call.
      *

@@ -48,6 +48,22 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
                         "stored keys", (long) storedKeys.size()));
     }
 
+    @Test
+    void aBackupReadsEachGroupOnceInPagesAndTheFirstHasAllPendingTransactions() {
+        run(effects -> shard.loaded(clocks(), effects));
+        List.of("c", "a", "b").forEach(group -> send(commit(group)));
+        send(new GroupRequest.CommitInTransaction(commit("z"), new OffsetCommitTransactionId(1, 0, 1)));
+
+        GroupOffsetsPage first = shard.offsetsPageForBackup("", 200);
+        GroupOffsetsPage last = shard.offsetsPageForBackup(first.nextGroup().orElseThrow(), 200);
+
+        assertThat(first.groups()).extracting(GroupOffsetsSummary::groupId).containsExactly("a", "b", "z");
+        assertThat(first.groups().getLast().pending()).hasSize(1);
+        assertThat(last.groups()).extracting(GroupOffsetsSummary::groupId).containsExactly("c");
+        assertThat(last.groups().getFirst().offsets()).hasSize(1);
+        assertThat(last.nextGroup()).isEmpty();
+    }
+
     private void age(int step) {
         topic = new Topic(new TopicId(1, step), "orders", 1);
         run(effects -> shard.topicsChanged(this, clocks(), effects));

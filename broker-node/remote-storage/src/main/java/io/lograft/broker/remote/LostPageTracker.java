@@ -66,6 +66,11 @@ final class LostPageTracker {
         return true;
     }
 
+    /** Ends the pause, because the start has passed the deleted objects for which the last rebuild may have failed. */
+    void allowForeignRebuild() {
+        foreignRebuildAtMs = Long.MIN_VALUE;
+    }
+
     /** Shortens the pause after a rebuild that the store did not answer, because that says nothing about the objects. */
     void rebuildInterrupted(long nowMs) {
         interruptedPauseMs = new Backoff(limits.deleteDelayMs(), limits.sweepIntervalMs()).afterMs(interruptedPauseMs);

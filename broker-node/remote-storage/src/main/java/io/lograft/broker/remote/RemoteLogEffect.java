@@ -31,6 +31,15 @@ public sealed interface RemoteLogEffect {
     record Upload(String key, long fromOffset, long endOffset, Optional<RemoteObject> previous, AppendTimes appendTimes)
             implements RemoteLogEffect {}
 
+    /**
+     * Looks for the first object that the store still has.
+     *
+     * @param fromOffset the base offset of the manifest's first entry
+     * @param prefixes this cluster's, and those of the manifest's entries
+     */
+    record FindFirstObject(MetadataRecord.RemoteLogRecord pointer, long fromOffset, List<String> prefixes)
+            implements RemoteLogEffect {}
+
     /** Searches the start of an object for expired records. */
     record FindOverdue(RemoteObject object, OverdueRecordSearch.Rules rules) implements RemoteLogEffect {}
 

@@ -40,6 +40,9 @@ public sealed interface RemoteLogEvent {
     /** The records below this offset have expired. It is 0 if none is overdue. */
     record OverdueFound(long expiredBelow) implements RemoteLogEvent {}
 
+    /** The store has no object of the partition below this offset. */
+    record FirstObjectFound(long offset) implements RemoteLogEvent {}
+
     /** A copy of the first object is stored, without its expired records. */
     record Trimmed(RemoteObject object) implements RemoteLogEvent {}
 

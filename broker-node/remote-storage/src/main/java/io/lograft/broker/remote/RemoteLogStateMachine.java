@@ -52,6 +52,7 @@ public final class RemoteLogStateMachine {
     private final RemoteGarbageCollector collector;
     private final RemoteSweeper sweeper;
     private final LostPageTracker lostPages;
+    private final InheritedObjectTracker inherited;
     private final OverdueObjectTracker overdueObjects = new OverdueObjectTracker();
     private final RestoreHoldPolicy restoreHold = new RestoreHoldPolicy();
     private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
@@ -89,6 +90,7 @@ public final class RemoteLogStateMachine {
         this.sweeps = new RemoteSweepSchedule(keys, limits, random.getAsLong(), nowMs);
         this.collector = new RemoteGarbageCollector(keys, limits, sweeps);
         this.lostPages = new LostPageTracker(keys, limits);
+        this.inherited = new InheritedObjectTracker(keys);
         this.sweeper = new RemoteSweeper(keys, limits, sweeps, collector, lostPages);
     }
 
@@ -99,7 +101,8 @@ public final class RemoteLogStateMachine {
                     Math.min(inheritedEnd, tick.log().segments().getLast().nextOffset());
             applyPointer(tick.pointer(), nowMs);
             overdueObjects.configure(tick.log().cleanup());
-            RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits, overdueObjects.expiredBelow());
+            RemoteUploadPolicy policy =
+                    new RemoteUploadPolicy(tick, limits, overdueObjects.expiredBelow(), inherited.deletedBelow());
             OptionalLong awaitedStart = policy.startAwaitingStore();
             restoreHold.observe(awaitedStart, tick, nowMs);
             requestUploadBelow(Math.min(awaitedStart.orElse(0), tick.log().stableOffset()));
@@ -140,9 +143,15 @@ public final class RemoteLogStateMachine {
         overdueOffset = Math.max(overdueOffset, belowOffset);
     }
 
-    /** Notes that a reader has found a page missing or damaged. If the manifest still needs it, a rebuild follows. */
-    public void reportLostPage(RemoteObject page) {
-        lostPages.report(page);
+    /**
+     * Notes that a reader has found an object missing or damaged. If it is a page that the manifest still needs, a
+     * rebuild follows. If it is a former cluster's, the start passes the objects that were deleted there.
+     */
+    public void reportLostObject(RemoteObject object) {
+        inherited.report(object);
+        if (object.isPage()) {
+            lostPages.report(object);
+        }
     }
 
     /** Returns how long an upload has been due without being committed, or 0 if none is due. */
@@ -162,6 +171,9 @@ public final class RemoteLogStateMachine {
         } else {
             // A restore has set the pointer, or the quorum has when uploads were turned off.
             forgetManifest();
+        }
+        if (pointer.extent().startOffset() < inherited.deletedBelow()) {
+            lostPages.allowForeignRebuild();
         }
         pointer = committed;
         phase = new Idle();
@@ -289,7 +301,8 @@ public final class RemoteLogStateMachine {
         }
         Optional<RemoteLogEffect> expiry = entries().stream()
                 .findFirst()
-                .flatMap(first -> first.isPage() ? unfold(first, nowMs) : eraseOverdue(first, policy, nowMs));
+                .flatMap(first -> first.isPage() ? unfold(first, nowMs) : eraseOverdue(first, policy, nowMs))
+                .or(() -> inherited.search(entries(), policy.tick(), nowMs));
         if (expiry.isPresent()) {
             return expiry;
         }
@@ -457,6 +470,8 @@ public final class RemoteLogStateMachine {
             }
             case RemoteLogEvent.OverdueFound found ->
                 overdueObjects.found((RemoteLogEffect.FindOverdue) effect, found.expiredBelow());
+            case RemoteLogEvent.FirstObjectFound found ->
+                inherited.found((RemoteLogEffect.FindFirstObject) effect, found.offset());
             case RemoteLogEvent.Trimmed trimmed -> {
                 RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
                 builder.replaceFirst(trimmed.object());
@@ -505,6 +520,10 @@ public final class RemoteLogStateMachine {
         if (effect instanceof RemoteLogEffect.Delete) {
             // Uploads continue, for example if the credentials lack permission to delete.
             collector.failed(nowMs);
+            return;
+        }
+        if (effect instanceof RemoteLogEffect.FindFirstObject) {
+            // Uploads continue, and the next report of a reader repeats the search.
             return;
         }
         if (effect instanceof RemoteLogEffect.FindOverdue || effect instanceof RemoteLogEffect.Trim) {

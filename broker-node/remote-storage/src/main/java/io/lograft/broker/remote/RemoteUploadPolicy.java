@@ -15,8 +15,9 @@ import java.util.OptionalLong;
  * rewrite all remote objects, and how far retention advances the remote start offset.
  *
  * @param overdueBelow the records below have expired, even if their object has not
+ * @param deletedBelow a former cluster has deleted the objects below
  */
-record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long overdueBelow) {
+record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long overdueBelow, long deletedBelow) {
     private LogSnapshotForUpload log() {
         return tick.log();
     }
@@ -96,8 +97,9 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
                             overdueBelow,
                             Math.min(log().heldFrom(), log().restorePoint().unreadFrom())));
         }
+        // Records that the local log has are readable without their objects.
         return Math.max(
-                log().wantedStartOffset(),
+                Math.max(log().wantedStartOffset(), Math.min(deletedBelow, log().startOffset())),
                 retainedFrom(objects(builder.entries()), builder.endOffset(), log().heldFrom()));
     }
 

@@ -213,7 +213,7 @@ public final class TieredBroker implements Clock {
                 new RemoteLogScheduler.Settings(limits, uploadBytesPerSecond, 20_000, 86_400_000),
                 id -> StateMachineInterceptor.none());
         reads = new RemoteLogReader(
-                calls, new RemoteLogReader.Sizes(4 << 20, 0), downloads, loop, logs::reportLostPage);
+                calls, new RemoteLogReader.Sizes(4 << 20, 0), downloads, loop, logs::reportLostObject);
         PartitionLeaderLookup leaderLookup = id -> new PartitionLeaderLookup.NotLeaderError(
                 ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);

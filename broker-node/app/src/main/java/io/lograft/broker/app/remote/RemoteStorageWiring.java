@@ -99,7 +99,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
                         memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES)),
                 downloadThrottle,
                 loop,
-                logs::reportLostPage);
+                logs::reportLostObject);
         member.repairs().readBucketBy(reads.repairs()::read);
         register(metrics);
         registerMemory(metrics, memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES));

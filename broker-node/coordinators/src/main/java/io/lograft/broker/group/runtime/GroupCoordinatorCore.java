@@ -9,6 +9,7 @@ import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOffsetsPage;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -155,6 +156,10 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
 
     Collection<GroupOffsetsSummary> offsetSummariesForBackup() {
         return shard.offsetSummariesForBackup();
+    }
+
+    GroupOffsetsPage offsetsPageForBackup(String fromGroup, long bytesMax) {
+        return shard.offsetsPageForBackup(fromGroup, bytesMax);
     }
 
     private void decide(

@@ -5,6 +5,7 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
+import io.lograft.broker.group.GroupOffsetsPage;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
@@ -139,6 +140,13 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     /** Returns the group offsets of each active shard, for backups. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsSummary>>> snapshots() {
         return runtime.snapshots(GroupCoordinatorCore::offsetSummariesForBackup);
+    }
+
+    /** Returns one page of a shard's offsets for a restore point, or no snapshot if the shard is not active here. */
+    public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsPage>>> offsetsPage(
+            int partition, String fromGroup, long bytesMax) {
+        return runtime.snapshots(
+                shard -> shard == partition, core -> List.of(core.offsetsPageForBackup(fromGroup, bytesMax)));
     }
 
     /** Returns the group offsets for metrics. Skips shards that are loading or busy. */

@@ -4,8 +4,6 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.RestorePointWriter.PointOutcome;
-import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -93,12 +91,10 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
         switch (outcome) {
             case PointOutcome.Declined(Failure failure) -> throw GrpcErrors.exception(failure);
             case PointOutcome.Late(RestorePointBlockedReason obstacle) -> response.setObstacle(obstacle.text());
-            case PointOutcome.Saved(RestorePoint point, long timeMs) ->
+            case PointOutcome.Saved(int groupCount, int queueCount, long timeMs) ->
                 response.setTimeMs(timeMs)
-                        .setGroupCount(
-                                BackedUpGroupOffset.byGroup(point.groups()).size())
-                        .setQueueCount(
-                                BackedUpGroupOffset.byGroup(point.queues()).size())
+                        .setGroupCount(groupCount)
+                        .setQueueCount(queueCount)
                         .addAllTopicsWithoutUploads(parts.image().get().topics().stream()
                                 .filter(topic -> !topic.internal() && !RestorePointBuilder.uploads(topic))
                                 .map(TopicImage::name)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.point.RestorePointBuilder.Announcement;
+import io.lograft.broker.remote.point.RestorePointBuilder.GroupRange;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
@@ -40,7 +41,9 @@ public record RestorePointPeerClient(PeerCalls peers) {
                     .setTopicId(WireBytes.topicId(query.partition().topic()))
                     .setPartition(query.partition().partition())
                     .setLeaderEpoch(query.leaderEpoch())
-                    .setUploadBelow(query.uploadBelow());
+                    .setUploadBelow(query.uploadBelow())
+                    .setFromGroup(query.groups().fromGroup())
+                    .setBytesMax(query.groups().bytesMax());
             query.saved()
                     .ifPresent(needs -> encoded.getSavedBuilder()
                             .setStartOffset(needs.startOffset())
@@ -66,7 +69,10 @@ public record RestorePointPeerClient(PeerCalls peers) {
                                 ? Optional.of(new Announcement(
                                         query.getSaved().getStartOffset(),
                                         query.getSaved().getUnreadFrom()))
-                                : Optional.empty()))
+                                : Optional.empty(),
+                        query.getBytesMax() > 0
+                                ? new GroupRange(query.getFromGroup(), query.getBytesMax())
+                                : GroupRange.ALL))
                 .toList();
     }
 
@@ -78,7 +84,8 @@ public record RestorePointPeerClient(PeerCalls peers) {
                     .setPartition(answer.partition().partition())
                     .setStartOffset(answer.startOffset())
                     .setStableOffset(answer.stableOffset())
-                    .setHighWatermark(answer.highWatermark());
+                    .setHighWatermark(answer.highWatermark())
+                    .setNextGroup(answer.nextGroup().orElse(""));
             answer.positions()
                     .forEach(saved -> part.addPositionsBuilder()
                             .setGroup(saved.group())
@@ -113,7 +120,8 @@ public record RestorePointPeerClient(PeerCalls peers) {
                         .collect(Collectors.toSet()),
                 part.getStartOffset(),
                 part.getStableOffset(),
-                part.getHighWatermark());
+                part.getHighWatermark(),
+                Optional.of(part.getNextGroup()).filter(group -> !group.isEmpty()));
     }
 
     private static PartitionId partition(ByteString topicId, int partition) {

@@ -3,7 +3,6 @@ package io.lograft.broker.remote.backup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.log.retention.RestorePointNeeds;
-import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  */
 public record RestorePointQueryHandler(
         Supplier<ClusterImage> image,
-        Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> coordinators,
+        CoordinatorOffsetSource coordinators,
         LeaderOffsetLookup offsets,
         LocalReplicaRegistry replicas,
         RemoteLogScheduler uploads) {
@@ -72,23 +71,39 @@ public record RestorePointQueryHandler(
     }
 
     private CompletableFuture<List<PartitionResponse>> positions(List<PartitionQuery> queries) {
+        Map<Boolean, List<PartitionQuery>> isOfGroups = queries.stream()
+                .collect(Collectors.partitioningBy(query -> kindOf(query).equals(Optional.of(InternalTopic.OFFSETS))));
+        CompletableFuture<List<PartitionResponse>> all = queuePositions(isOfGroups.get(false));
+        for (PartitionQuery query : isOfGroups.get(true)) {
+            all = all.thenCombine(
+                    coordinators.groups(query.partition().partition(), query.groups()),
+                    (before, page) -> Stream.concat(
+                                    before.stream(),
+                                    page.flatMap(found -> response(query, found.shard(), found.nextGroup())).stream())
+                            .toList());
+        }
+        return all;
+    }
+
+    private CompletableFuture<List<PartitionResponse>> queuePositions(List<PartitionQuery> queries) {
         return queries.isEmpty()
                 ? completedFuture(List.of())
                 : coordinators
-                        .get()
+                        .queues()
                         .thenApply(shards -> queries.stream()
+                                .filter(query -> kindOf(query).equals(Optional.of(InternalTopic.QUEUES)))
                                 .flatMap(query -> shards.stream()
-                                        .filter(shard -> matches(shard, query))
-                                        .map(shard -> new PartitionResponse(
-                                                query.partition(), shard.offsets(), shard.pending(), 0, 0, 0)))
+                                        .flatMap(shard -> response(query, shard, Optional.empty()).stream()))
                                 .toList());
     }
 
-    private boolean matches(GroupOffsetsForBackup shard, PartitionQuery query) {
-        InternalTopic topic = shard.kind() == BackupObjectKeys.GROUPS ? InternalTopic.OFFSETS : InternalTopic.QUEUES;
-        return shard.partition() == query.partition().partition()
-                && shard.leaderEpoch() == query.leaderEpoch()
-                && kindOf(query).equals(Optional.of(topic));
+    /** Returns empty unless the shard is the one that is asked for, in the requested leader epoch. */
+    private static Optional<PartitionResponse> response(
+            PartitionQuery query, GroupOffsetsForBackup shard, Optional<String> nextGroup) {
+        return shard.partition() == query.partition().partition() && shard.leaderEpoch() == query.leaderEpoch()
+                ? Optional.of(
+                        new PartitionResponse(query.partition(), shard.offsets(), shard.pending(), 0, 0, 0, nextGroup))
+                : Optional.empty();
     }
 
     /** A new leader's view may lag behind what was acknowledged, so the end is asked for as a client does. */

@@ -1,12 +1,15 @@
 package io.lograft.broker.remote.backup;
 
 import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.RestorePointEncoder;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
+import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -16,6 +19,9 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,16 +49,18 @@ public final class RestorePointWriter implements ClusterTask {
      * The cluster services that the writer uses. Each future eventually completes, and a failure is retried.
      *
      * @param barrier completes once this broker's image has every change that was committed before the call
+     * @param buffers makes the buffer in which an attempt collects the groups' offsets
      */
     public record PointSources(
             Supplier<CompletableFuture<?>> barrier,
             BiFunction<BrokerId, List<PartitionQuery>, CompletableFuture<List<PartitionResponse>>> leaders,
-            ClusterStateBackupStep schemas) {}
+            ClusterStateBackupStep schemas,
+            Supplier<SpillBuffer> buffers) {}
 
     /** The result of {@link #takeNow}. */
     public sealed interface PointOutcome {
         /** The store has all that was acknowledged before {@code timeMs}. */
-        record Saved(RestorePoint point, long timeMs) implements PointOutcome {}
+        record Saved(int groupCount, int queueCount, long timeMs) implements PointOutcome {}
 
         record Late(RestorePointBlockedReason blockedReason) implements PointOutcome {}
 
@@ -200,6 +208,7 @@ public final class RestorePointWriter implements ClusterTask {
                 metadata.invalidate();
                 sources.schemas().invalidate();
             }
+            endAttempt();
             running = new Attempt();
             dueMs = nowMs() + intervalMs;
         }
@@ -208,10 +217,17 @@ public final class RestorePointWriter implements ClusterTask {
     @Override
     public void onResigned() {
         writer = null;
-        running = null;
+        endAttempt();
         saved = null;
         status = PointStatus.NONE;
         declineCallers();
+    }
+
+    private void endAttempt() {
+        if (running != null) {
+            running.close();
+            running = null;
+        }
     }
 
     private void declineCallers() {
@@ -241,6 +257,8 @@ public final class RestorePointWriter implements ClusterTask {
     /** The work on one draft. It waits for one thing at a time. After a failure, the next tick continues it. */
     private final class Attempt {
         private final RestorePointBuilder draft = new RestorePointBuilder();
+        private final RestorePointEncoder encoder =
+                new RestorePointEncoder(sources.buffers().get());
         private final long number = ++attemptCount;
         private final long begunMs = nowMs();
         private final long wallMs = context.loop().clock().wallMs();
@@ -249,11 +267,21 @@ public final class RestorePointWriter implements ClusterTask {
 
         private RestorePointBlockedReason blockedReason = RestorePointBlockedReason.CONTROLLER;
         private boolean isWaiting;
+
+        /** The last work that was begun. The encoder is in use only until that is over. */
+        private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
+
+        /** The groups' offsets that the encoder has not taken yet. */
+        private List<BackedUpGroupOffset> page = List.of();
+
         private boolean requestsUploads = saved == null || number == wantedNumber;
 
         void proceed() {
+            page = page.isEmpty() && !isWaiting ? draft.takeGroupOffsets() : page;
             if (context.image().get().remote().isBeingRestored()) {
                 blockedReason = RestorePointBlockedReason.RESTORE;
+            } else if (!isWaiting && !page.isEmpty()) {
+                encodePage();
             } else if (!isWaiting) {
                 await(
                         sources.barrier().get(),
@@ -266,12 +294,12 @@ public final class RestorePointWriter implements ClusterTask {
             order = Math.min(order, image.index());
             RestorePointBuilder.Step step = draft.advance(image);
             if (step == RestorePointBuilder.Step.UPLOADS && !requestsUploads) {
-                requestsUploads = draft.isWorthUploads(saved.draft.build(), begunMs + intervalMs - saved.begunMs);
+                requestsUploads = draft.isWorthUploads(saved.draft, begunMs + intervalMs - saved.begunMs);
             }
             if (step == RestorePointBuilder.Step.COMPLETE) {
                 save(image);
             } else if (step == RestorePointBuilder.Step.UPLOADS && !requestsUploads) {
-                running = null;
+                endAttempt();
             } else {
                 queryLeaders();
             }
@@ -285,9 +313,24 @@ public final class RestorePointWriter implements ClusterTask {
                             .thenAcceptAsync(parts -> parts.forEach(draft::onResponse), context.loop()))
                     .toArray(CompletableFuture[]::new);
             await(CompletableFuture.allOf(responses), blockedReason, () -> {
-                if (draft.blockedReason().isEmpty()) {
+                if (draft.blockedReason().isEmpty() || draft.hasGroupOffsets()) {
                     proceed();
                 }
+            });
+        }
+
+        private void encodePage() {
+            List<BackedUpGroupOffset> offsets = page;
+            Runnable encoding = () -> {
+                try {
+                    encoder.addGroups(offsets);
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+            };
+            await(CompletableFuture.runAsync(encoding, context.encoders()), RestorePointBlockedReason.DISK, () -> {
+                page = List.of();
+                proceed();
             });
         }
 
@@ -305,28 +348,53 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         private void savePoint() {
-            RestorePoint point = draft.build();
+            RestorePoint point = draft.buildWithoutGroups();
             // An empty cluster may yet be restored into, and must then not have a point without the restored offsets.
             boolean isEmpty = origin.isEmpty()
                     && context.image().get().topics().stream().allMatch(TopicImage::internal)
-                    && point.groups().isEmpty()
+                    && draft.groupCount() == 0
                     && point.queues().isEmpty();
-            List<?> content = isEmpty || metadata.savedMs() == 0 ? List.of() : List.of(point);
+            List<?> content = isEmpty || metadata.savedMs() == 0 ? List.of() : List.of(point, draft.groupsHash());
             await(
-                    writer.save(content, order, wallMs, timeMs -> point.encode()),
+                    writer.saveParts(content, order, wallMs, timeMs -> encode(point)),
                     RestorePointBlockedReason.STORE,
                     () -> {
                         saved = this;
                         announceAtMs = nowMs();
-                        running = null;
+                        endAttempt();
                         publish();
-                        completeCallers(caller -> caller.number() <= number, new PointOutcome.Saved(point, wallMs));
+                        int queueCount =
+                                BackedUpGroupOffset.byGroup(point.queues()).size();
+                        completeCallers(
+                                caller -> caller.number() <= number,
+                                new PointOutcome.Saved(draft.groupCount(), queueCount, wallMs));
                     });
+        }
+
+        private List<ByteBuffer> encode(RestorePoint withoutGroups) {
+            try {
+                return encoder.encode(withoutGroups);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        void close() {
+            var unused = lastWork.whenCompleteAsync(
+                    (done, failure) -> {
+                        try {
+                            encoder.close();
+                        } catch (IOException failed) {
+                            LOG.warn("cannot close the temporary file of a restore point: {}", failed.toString());
+                        }
+                    },
+                    context.encoders());
         }
 
         /** {@code cause} is shown only if the work fails or is slow, so that the shown cause of a long wait is steady. */
         private void await(CompletableFuture<?> work, RestorePointBlockedReason cause, Runnable then) {
             isWaiting = true;
+            lastWork = work;
             context.loop().schedule(SLOW_MS, () -> blockedReason = work.isDone() ? blockedReason : cause);
             var unused = work.whenComplete((done, failure) -> context.loop().execute(() -> {
                 isWaiting = false;

@@ -81,6 +81,12 @@ public final class RotatingBackupWriter {
      * Saves like {@link #offer}, but queues behind a running operation, and completes once the store has the content.
      */
     CompletableFuture<Void> save(List<?> content, long order, long wallMs, LongFunction<byte[]> bytesAt) {
+        return saveParts(content, order, wallMs, timeMs -> List.of(ByteBuffer.wrap(bytesAt.apply(timeMs))));
+    }
+
+    /** Saves like {@link #save} a backup that is not in one array. */
+    CompletableFuture<Void> saveParts(
+            List<?> content, long order, long wallMs, LongFunction<List<ByteBuffer>> partsAt) {
         CompletableFuture<Void> saving = lastOperation.thenCompose(free -> {
             if (content.equals(saved)) {
                 return completedFuture(null);
@@ -89,7 +95,7 @@ public final class RotatingBackupWriter {
             return listed().thenComposeAsync(
                             before -> content.isEmpty() && before.isEmpty()
                                     ? completedFuture(before)
-                                    : write(before, next(before, order, wallMs), bytesAt),
+                                    : write(before, next(before, order, wallMs), partsAt),
                             context.encoders())
                     .handleAsync((after, failure) -> written(content, after, failure), context.loop())
                     .thenCompose(pruned -> pruned);
@@ -140,12 +146,12 @@ public final class RotatingBackupWriter {
     }
 
     private CompletableFuture<List<String>> write(
-            List<String> before, BackupObjectKeys.Version version, LongFunction<byte[]> bytesAt) {
+            List<String> before, BackupObjectKeys.Version version, LongFunction<List<ByteBuffer>> partsAt) {
         List<String> after = new ArrayList<>(before);
         after.add(version.key());
         after.sort(null);
         return context.store()
-                .put(version.key(), List.of(ByteBuffer.wrap(bytesAt.apply(version.timeMs()))))
+                .put(version.key(), partsAt.apply(version.timeMs()))
                 .thenApply(done -> after);
     }
 

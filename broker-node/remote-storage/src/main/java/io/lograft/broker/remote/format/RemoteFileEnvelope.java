@@ -65,6 +65,23 @@ public enum RemoteFileEnvelope {
         return bytes.toByteArray();
     }
 
+    /** Seals a content that begins with these buffers, and does not copy them. */
+    List<ByteBuffer> seal(List<ByteBuffer> first, Writer rest) throws IOException {
+        ByteArrayOutputStream last = new ByteArrayOutputStream();
+        rest.write(new DataOutputStream(last));
+        List<ByteBuffer> parts = new ArrayList<>();
+        parts.add(ByteBuffer.allocate(Integer.BYTES + Short.BYTES)
+                .putInt(magic)
+                .putShort(VERSION)
+                .flip());
+        parts.addAll(first);
+        parts.add(ByteBuffer.wrap(last.toByteArray()));
+        CRC32C crc = new CRC32C();
+        parts.forEach(part -> crc.update(part.duplicate()));
+        parts.add(ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue()));
+        return parts;
+    }
+
     public <T> T open(String key, byte[] bytes, Reader<T> content) throws ObjectStoreException {
         String what = "the " + name().toLowerCase(Locale.ROOT);
         ByteBuffer buffer = ByteBuffer.wrap(bytes);

@@ -45,6 +45,11 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
         return ofTopic(clusterId, partition.topic()) + partition.partition() + "/";
     }
 
+    /** Returns the {@link #prefix} of a partition's key. */
+    public static String prefixOf(String key) {
+        return key.substring(0, key.lastIndexOf('/') + 1);
+    }
+
     /** Returns true if the key belongs to this partition, in any cluster. */
     public static boolean isOfPartition(String key, PartitionId partition) {
         return key.contains(ofPartition("", partition));

@@ -4,6 +4,7 @@ import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.PartitionId;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,18 +30,22 @@ public record RestorePoint(
     public byte[] encode() {
         return RemoteFileEnvelope.POINT.seal(out -> {
             RemoteFileEnvelope.writeList(out, groups, BackedUpGroupOffset::write);
-            RemoteFileEnvelope.writeList(out, queues, BackedUpGroupOffset::write);
-            RemoteFileEnvelope.writeEnds(out, ends);
-            if (!starts.isEmpty()
-                    || queues.stream().anyMatch(queue -> queue.unfinished().hasFinishedRecords())) {
-                RemoteFileEnvelope.writeEnds(out, starts);
-                for (BackedUpGroupOffset queue : queues) {
-                    byte[] unfinished = queue.unfinished().encode();
-                    out.writeInt(unfinished.length);
-                    out.write(unfinished);
-                }
-            }
+            writeAfterGroups(out);
         });
+    }
+
+    void writeAfterGroups(DataOutputStream out) throws IOException {
+        RemoteFileEnvelope.writeList(out, queues, BackedUpGroupOffset::write);
+        RemoteFileEnvelope.writeEnds(out, ends);
+        if (!starts.isEmpty()
+                || queues.stream().anyMatch(queue -> queue.unfinished().hasFinishedRecords())) {
+            RemoteFileEnvelope.writeEnds(out, starts);
+            for (BackedUpGroupOffset queue : queues) {
+                byte[] unfinished = queue.unfinished().encode();
+                out.writeInt(unfinished.length);
+                out.write(unfinished);
+            }
+        }
     }
 
     /** Decodes a restore point. The key is used only in error messages. */

@@ -25,6 +25,8 @@ public record RestorePointBlockedReason(Cause cause, String text) {
             new RestorePointBlockedReason(Cause.SCHEMAS, "the schemas are not saved yet");
     public static final RestorePointBlockedReason STORE =
             new RestorePointBlockedReason(Cause.STORE, "remote storage has not taken the backup yet");
+    public static final RestorePointBlockedReason DISK =
+            new RestorePointBlockedReason(Cause.STORE, "no log directory takes the temporary file of the offsets");
     public static final RestorePointBlockedReason RESTORE =
             new RestorePointBlockedReason(Cause.RESTORE, "the restore of this cluster is not complete");
 }

@@ -23,9 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Builds one restore point: a backup of all groups' offsets that is consistent with the records in remote storage. It
@@ -38,6 +36,9 @@ import java.util.TreeSet;
  *
  * <p>The partitions' starts are read before everything else. An application deletes only input that it has committed, so
  * its offsets are at or above those starts, and the leaders keep the records from there on.
+ *
+ * <p>The groups' offsets come in pages, and the caller {@link #takeGroupOffsets takes} each before the next is read. So
+ * the memory does not grow with them.
  *
  * <p>Collected offsets stay valid however old they are, so a retry repeats only the queries without a response.
  * Progress is not persisted: if this broker dies, the previous restore point still holds, and another broker starts a
@@ -62,7 +63,16 @@ public final class RestorePointBuilder {
      * @param saved if present, the query only tells what a saved point needs, and has no response
      */
     public record PartitionQuery(
-            PartitionId partition, int leaderEpoch, long uploadBelow, Optional<Announcement> saved) {}
+            PartitionId partition, int leaderEpoch, long uploadBelow, Optional<Announcement> saved, GroupRange groups) {
+        public PartitionQuery(PartitionId partition, int leaderEpoch, long uploadBelow, Optional<Announcement> saved) {
+            this(partition, leaderEpoch, uploadBelow, saved, GroupRange.ALL);
+        }
+    }
+
+    /** The groups of a coordinator from an id on, up to the one with which their offsets take {@code bytesMax}. */
+    public record GroupRange(String fromGroup, long bytesMax) {
+        public static final GroupRange ALL = new GroupRange("", Long.MAX_VALUE);
+    }
 
     /** What a saved point needs of a partition: the records from its start on, and which of them are unread. */
     public record Announcement(long startOffset, long unreadFrom) {}
@@ -70,14 +80,32 @@ public final class RestorePointBuilder {
     /** A transaction that has sent offsets to a group, whose coordinator does not know its outcome yet. */
     public record PendingTransaction(long producerId, int number) {}
 
-    /** A coordinator's partition has only positions and pending transactions, and any other only the three offsets. */
+    /**
+     * A coordinator's partition has only positions and pending transactions, and any other only the three offsets.
+     *
+     * @param nextGroup the first group that did not fit into the query's range
+     */
     public record PartitionResponse(
             PartitionId partition,
             List<BackedUpGroupOffset> positions,
             Set<PendingTransaction> pending,
             long startOffset,
             long stableOffset,
-            long highWatermark) {}
+            long highWatermark,
+            Optional<String> nextGroup) {
+        public PartitionResponse(
+                PartitionId partition,
+                List<BackedUpGroupOffset> positions,
+                Set<PendingTransaction> pending,
+                long startOffset,
+                long stableOffset,
+                long highWatermark) {
+            this(partition, positions, pending, startOffset, stableOffset, highWatermark, Optional.empty());
+        }
+    }
+
+    /** The coordinators share this size for their pages in one round of queries. */
+    private static final int ROUND_BYTES = 1 << 20;
 
     private static final Comparator<BackedUpGroupOffset> ORDER = Comparator.comparing(BackedUpGroupOffset::group)
             .thenComparing(BackedUpGroupOffset::partition)
@@ -86,7 +114,14 @@ public final class RestorePointBuilder {
     /** A queue may have two starts in a recreated topic, of which the lower is safe. */
     private final SortedMap<BackedUpGroupOffset, BackedUpGroupOffset> queues = new TreeMap<>(ORDER);
 
-    private final SortedSet<BackedUpGroupOffset> groups = new TreeSet<>(ORDER);
+    private final GroupOffsetTotals groups = new GroupOffsetTotals();
+
+    /** The groups' offsets that the caller has not taken yet. */
+    private final List<BackedUpGroupOffset> untaken = new ArrayList<>();
+
+    /** For each group coordinator that has sent a page, the group with which its next one begins. */
+    private final Map<PartitionId, String> nextGroups = new HashMap<>();
+
     private final SortedMap<PartitionId, Long> ends = new TreeMap<>();
     /** For each group coordinator, the transactions that were pending in its first response and in every one since. */
     private final Map<PartitionId, Set<PendingTransaction>> pending = new HashMap<>();
@@ -177,9 +212,14 @@ public final class RestorePointBuilder {
         for (PartitionId id : open.keySet()) {
             led(id).ifPresent(partition -> queries.computeIfAbsent(
                             new BrokerId(partition.leader()), first -> new ArrayList<>())
-                    .add(new PartitionQuery(id, partition.leaderEpoch(), ends.getOrDefault(id, 0L), Optional.empty())));
+                    .add(new PartitionQuery(
+                            id, partition.leaderEpoch(), ends.getOrDefault(id, 0L), Optional.empty(), rangeOf(id))));
         }
         return queries;
+    }
+
+    private GroupRange rangeOf(PartitionId id) {
+        return new GroupRange(nextGroups.getOrDefault(id, ""), Math.max(1, ROUND_BYTES / open.size()));
     }
 
     private Optional<PartitionImage> led(PartitionId id) {
@@ -216,11 +256,33 @@ public final class RestorePointBuilder {
         Set<PendingTransaction> awaited =
                 pending.computeIfAbsent(response.partition(), first -> new HashSet<>(response.pending()));
         awaited.retainAll(response.pending());
-        if (awaited.isEmpty()) {
-            groups.addAll(response.positions());
-        } else {
+        if (!awaited.isEmpty()) {
             open.put(response.partition(), Cause.TRANSACTION);
+            return;
         }
+        // A coordinator of an earlier version sends all groups, also if its predecessor has sent a page.
+        String from = nextGroups.getOrDefault(response.partition(), "");
+        List<BackedUpGroupOffset> page = response.positions().stream()
+                .filter(position -> position.group().compareTo(from) >= 0)
+                .sorted(ORDER)
+                .toList();
+        groups.add(page);
+        untaken.addAll(page);
+        response.nextGroup().ifPresent(next -> {
+            nextGroups.put(response.partition(), next);
+            open.put(response.partition(), Cause.COORDINATOR);
+        });
+    }
+
+    public boolean hasGroupOffsets() {
+        return !untaken.isEmpty();
+    }
+
+    /** Returns the groups' offsets that have arrived since the last call. They are not capped at the ends yet. */
+    public List<BackedUpGroupOffset> takeGroupOffsets() {
+        List<BackedUpGroupOffset> taken = List.copyOf(untaken);
+        untaken.clear();
+        return taken;
     }
 
     /** Returns what the current step waits for, or empty if it can advance. */
@@ -250,28 +312,34 @@ public final class RestorePointBuilder {
 
     /**
      * Decides whether to request the missing uploads, or to drop this attempt. A point causes no more uploads than a
-     * partition's upload interval does, unless that is longer than the default, or a new reader has no saved position
-     * yet.
+     * partition's upload interval does, unless that is longer than the default, or a reader has come or a group has
+     * gone.
      *
      * @param ageMs how old the former point would be at the next attempt
      */
-    public boolean isWorthUploads(RestorePoint former, long ageMs) {
+    public boolean isWorthUploads(RestorePointBuilder former, long ageMs) {
         long intervalMs = open.keySet().stream()
                 .flatMap(id -> image.topic(id.topic()).stream())
                 .mapToLong(topic -> TopicTieredStorageConfig.of(topic.configs()).uploadIntervalMs())
                 .max()
                 .orElse(0);
-        SortedSet<BackedUpGroupOffset> known = new TreeSet<>(ORDER);
-        known.addAll(former.groups());
-        known.addAll(former.queues());
         return ageMs >= Math.min(intervalMs, TopicTieredStorageConfig.DEFAULTS.uploadIntervalMs())
-                || !known.containsAll(groups)
-                || !known.containsAll(queues.keySet());
+                || groups.keysHash() != former.groups.keysHash()
+                || !former.queues.keySet().containsAll(queues.keySet());
     }
 
-    public RestorePoint build() {
+    public int groupCount() {
+        return groups.groupCount();
+    }
+
+    /** Returns a hash of the groups' offsets, which shows whether they have changed since another point. */
+    public long groupsHash() {
+        return groups.contentHash();
+    }
+
+    public RestorePoint buildWithoutGroups() {
         Check.that(step == Step.COMPLETE, "a restore point is not complete");
-        return new RestorePoint(withinEnds(groups), withinEnds(queues.values()), ends, starts());
+        return new RestorePoint(List.of(), withinEnds(queues.values()), ends, starts());
     }
 
     private SortedMap<PartitionId, Long> starts() {
@@ -292,7 +360,7 @@ public final class RestorePointBuilder {
      * Returns the queries that tell the present leaders what this point needs. Call it only once the point is saved.
      */
     public SortedMap<BrokerId, List<PartitionQuery>> announcements(ClusterImage now) {
-        RestorePointNeedsFinder needs = new RestorePointNeedsFinder(build(), firstImage);
+        RestorePointNeedsFinder needs = new RestorePointNeedsFinder(buildWithoutGroups(), groups, firstImage);
         SortedMap<BrokerId, List<PartitionQuery>> queries = new TreeMap<>();
         for (TopicImage topic : now.topics()) {
             for (PartitionImage partition : topic.partitions()) {

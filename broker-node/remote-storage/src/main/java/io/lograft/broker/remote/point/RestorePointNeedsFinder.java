@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,10 +23,10 @@ final class RestorePointNeedsFinder {
     private final Map<PartitionId, Long> unreadFrom = new HashMap<>();
 
     /** {@code begunIn} has the metadata from before the point's positions were read. */
-    RestorePointNeedsFinder(RestorePoint point, ClusterImage begunIn) {
+    RestorePointNeedsFinder(RestorePoint point, GroupOffsetTotals groups, ClusterImage begunIn) {
         this.point = point;
         this.begunIn = begunIn;
-        BackedUpGroupOffset.byGroup(point.groups()).values().forEach(offsets -> read(offsets, topicsOf(offsets)));
+        read(groups::lowestPosition, groups.topics().flatMap(id -> begunIn.topic(id).stream()));
         BackedUpGroupOffset.byGroup(point.queues()).forEach(this::readQueue);
     }
 
@@ -50,8 +51,8 @@ final class RestorePointNeedsFinder {
         Optional<TopicImage> letters = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
                 .ofGroup(begunIn.settings(SettingsOwner.group(queue)))
                 .flatMap(begunIn::topic);
-        boolean awaitsRedrive = read(isStart.get(false), letters.stream());
-        read(awaitsRedrive ? List.of() : isStart.get(true), topicsOf(isStart.get(true)));
+        boolean awaitsRedrive = read(positionsOf(isStart.get(false)), letters.stream());
+        read(positionsOf(awaitsRedrive ? List.of() : isStart.get(true)), topicsOf(isStart.get(true)));
     }
 
     private Stream<TopicImage> topicsOf(List<BackedUpGroupOffset> offsets) {
@@ -61,16 +62,20 @@ final class RestorePointNeedsFinder {
                 .flatMap(id -> begunIn.topic(id).stream());
     }
 
-    /** Notes one reader of these topics, which begins at the start where it has no offset. Returns true if it lags. */
-    private boolean read(List<BackedUpGroupOffset> offsets, Stream<TopicImage> topics) {
+    /** A reader begins at the start where it has no offset. */
+    private static ToLongFunction<PartitionId> positionsOf(List<BackedUpGroupOffset> offsets) {
         Map<PartitionId, Long> positions = new HashMap<>();
         offsets.forEach(offset -> positions.put(offset.partition(), offset.offset()));
+        return id -> positions.getOrDefault(id, 0L);
+    }
+
+    /** Notes one reader of these topics, and returns true if it lags. */
+    private boolean read(ToLongFunction<PartitionId> positions, Stream<TopicImage> topics) {
         boolean lags = false;
         for (TopicImage topic : topics.toList()) {
             for (int partition = 0; partition < topic.partitions().size(); partition++) {
                 PartitionId id = new PartitionId(topic.id(), partition);
-                long from =
-                        Math.max(positions.getOrDefault(id, 0L), point.starts().getOrDefault(id, 0L));
+                long from = Math.max(positions.applyAsLong(id), point.starts().getOrDefault(id, 0L));
                 long end = point.ends()
                         .getOrDefault(id, begunIn.remote().log(id).extent().endOffset());
                 if (topic.growth().gapsOf(partition).countBetween(from, end) > 0) {

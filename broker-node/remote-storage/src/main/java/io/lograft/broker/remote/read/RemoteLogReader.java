@@ -59,6 +59,7 @@ public final class RemoteLogReader implements FetchBatchSource {
     private final RemoteObjectDownloader downloader;
     private final RemoteTransferRateLimiter rateLimiter;
     private final EventLoop loop;
+    private final Consumer<RemoteObject> lostObjects;
     private final RemoteIndexCache catalog;
     private final UpcomingEntryCache upcoming;
     private final RemoteChunkCache chunks;
@@ -75,20 +76,21 @@ public final class RemoteLogReader implements FetchBatchSource {
     /**
      * Creates a reader. The rate limiter throttles downloads of records. The loop runs timers, and logs failures.
      *
-     * @param lostPages is told, on any thread, of each page of a manifest that is missing or damaged
+     * @param lostObjects is told, on any thread, of each object or page that is missing or damaged
      */
     public RemoteLogReader(
             AsyncObjectStore store,
             Sizes sizes,
             RemoteTransferRateLimiter rateLimiter,
             EventLoop loop,
-            Consumer<RemoteObject> lostPages) {
+            Consumer<RemoteObject> lostObjects) {
         long cacheBytes = sizes.cacheBytes();
         this.smallObjectBytes = sizes.smallObjectBytes();
         this.downloader = new RemoteObjectDownloader(store);
         this.rateLimiter = rateLimiter;
         this.loop = loop;
-        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8 + sizes.moreIndexBytes(), lostPages);
+        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8 + sizes.moreIndexBytes(), lostObjects);
+        this.lostObjects = lostObjects;
         this.outlines = new RemoteBatchPositionCache(cacheBytes / 16);
         this.pieces = new RemoteChunkCache(cacheBytes / 16, RemoteBatchPositionCache.PIECE_BYTES, loop.clock()::nowMs);
         this.upcoming = new UpcomingEntryCache(cacheBytes / 8, loop.clock()::nowMs);
@@ -107,6 +109,7 @@ public final class RemoteLogReader implements FetchBatchSource {
         this.downloader = sequential.downloader;
         this.rateLimiter = sequential.rateLimiter;
         this.loop = sequential.loop;
+        this.lostObjects = sequential.lostObjects;
         this.catalog = sequential.catalog;
         this.outlines = sequential.outlines;
         this.pieces = sequential.pieces;
@@ -358,7 +361,7 @@ public final class RemoteLogReader implements FetchBatchSource {
 
         @Override
         public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
-            return logged(objectAt(offset).thenCompose(object -> locateIn(object, offset)));
+            return logged(objectAt(offset).thenCompose(object -> reportingLoss(object, locateIn(object, offset))));
         }
 
         /** Asks the shared cache only for the manifest and the pages that the reader's own entries do not cover. */
@@ -412,7 +415,16 @@ public final class RemoteLogReader implements FetchBatchSource {
 
         CompletableFuture<ByteBuffer> downloadOnly(RemoteChunkCache.Location location) {
             return logged(throttle(location.chunk().sizeBytes())
-                    .thenCompose(now -> downloader.chunk(location.object(), location.chunk())));
+                    .thenCompose(now ->
+                            reportingLoss(location.object(), downloader.chunk(location.object(), location.chunk()))));
+        }
+
+        private <T> CompletableFuture<T> reportingLoss(RemoteObject object, CompletableFuture<T> download) {
+            return download.whenComplete((value, failure) -> {
+                if (failure != null && isLoss(failure)) {
+                    lostObjects.accept(object);
+                }
+            });
         }
 
         /** Kafka's protocol has no room for the message, so the broker's log is where an operator finds it. */

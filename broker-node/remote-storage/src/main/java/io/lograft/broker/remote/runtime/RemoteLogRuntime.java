@@ -99,8 +99,8 @@ final class RemoteLogRuntime {
         return new RemoteUploadStatus(overdueMs(), lastFailure);
     }
 
-    void reportLostPage(RemoteObject page) {
-        core.reportLostPage(page);
+    void reportLostObject(RemoteObject object) {
+        core.reportLostObject(object);
     }
 
     void uploadNow(long belowOffset) {
@@ -216,6 +216,8 @@ final class RemoteLogRuntime {
             case RemoteLogEffect.LoadPage load ->
                 downloader.page(load.page()).thenApply(RemoteLogEvent.PageLoaded::new);
             case RemoteLogEffect.FindObjects find -> findObjectsInTurn(find);
+            case RemoteLogEffect.FindFirstObject find ->
+                findFirstObject(find).thenApply(RemoteLogEvent.FirstObjectFound::new);
             case RemoteLogEffect.Upload upload -> uploads.add(partition, upload);
             case RemoteLogEffect.FindOverdue find ->
                 context.image().get().supports(Feature.TRIMMED_OBJECTS)
@@ -266,15 +268,36 @@ final class RemoteLogRuntime {
     private CompletableFuture<RemoteLogEvent> findObjects(RemoteLogEffect.FindObjects find) {
         // The outcome of the search is news, even shortly after the warning about the manifest.
         warnAtMs = Long.MIN_VALUE;
-        List<String> formerPrefixes = context.image().get().remote().formerClusters().stream()
-                .map(cluster -> RemoteObjectKeys.ofPartition(cluster, partition.id()))
-                .toList();
         return new LostManifestRebuilder(context.store(), find.extent())
-                .run(find.prefix(), formerPrefixes)
+                .run(find.prefix(), formerPrefixes())
                 .thenApply(entries -> {
                     LOG.warn("{}: the lost manifest is rebuilt from the objects in remote storage", partition.name());
                     return new RemoteLogEvent.ObjectsFound(entries);
                 });
+    }
+
+    /** After a take-over, no other cluster deletes objects. A missing one is then a loss, which an operator may undo. */
+    private CompletableFuture<Long> findFirstObject(RemoteLogEffect.FindFirstObject find) {
+        if (!context.image().get().remote().takenOver().isEmpty()) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        return new FirstObjectFinder(context.store(), find)
+                .run(formerPrefixes())
+                .thenApply(offset -> {
+                    if (offset > find.pointer().extent().startOffset()) {
+                        LOG.warn(
+                                "{}: the cluster that this one was restored from has deleted the objects below offset {}, so readers skip them",
+                                partition.name(),
+                                offset);
+                    }
+                    return offset;
+                });
+    }
+
+    private List<String> formerPrefixes() {
+        return context.image().get().remote().formerClusters().stream()
+                .map(cluster -> RemoteObjectKeys.ofPartition(cluster, partition.id()))
+                .toList();
     }
 
     private CompletableFuture<Void> put(String key, byte[] bytes) {

@@ -102,12 +102,12 @@ public final class RemoteLogScheduler {
                 .execute(() -> Optional.ofNullable(led.get(id)).ifPresent(runtime -> runtime.uploadNow(belowOffset)));
     }
 
-    /** Tells the leader of a page's partition that a reader has found it lost. It is ignored unless that is led here. */
-    public void reportLostPage(RemoteObject page) {
+    /** Tells the leader of an object's partition that a reader has found it lost. It is ignored unless that is led here. */
+    public void reportLostObject(RemoteObject object) {
         context.loop()
                 .execute(() -> led.forEach((id, runtime) -> {
-                    if (RemoteObjectKeys.isOfPartition(page.key(), id)) {
-                        runtime.reportLostPage(page);
+                    if (RemoteObjectKeys.isOfPartition(object.key(), id)) {
+                        runtime.reportLostObject(object);
                     }
                 }));
     }

@@ -19,6 +19,7 @@ import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
+import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -80,13 +81,18 @@ final class RestoreHoldTest {
             Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> shards = () -> completedFuture(
                     List.of(new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, 0, List.copyOf(groups))));
             RestorePointQueryHandler parts = new RestorePointQueryHandler(
-                    broker::image, shards, broker.offsets(), broker.registry(), broker.uploads());
+                    broker::image,
+                    RestoreRig.coordinators(shards),
+                    broker.offsets(),
+                    broker.registry(),
+                    broker.uploads());
             ClusterBackupRuntime backups = new ClusterBackupRuntime(
                     context,
                     new RestorePointWriter.PointSources(
                             () -> completedFuture(null),
                             (leader, asked) -> parts.handle(asked),
-                            RestoreRig.schemas(context, () -> completedFuture(null))),
+                            RestoreRig.schemas(context, () -> completedFuture(null)),
+                            () -> new SpillBuffer(List.of())),
                     new LegacyOffsetBackupScheduler(context, shards, partitions -> completedFuture(Map.of())),
                     DAY_MS);
             backups.start();
@@ -294,6 +300,77 @@ final class RestoreHoldTest {
         takePointAt(end);
         broker().pass(330_000);
         assertThat(start()).isGreaterThan(8);
+    }
+
+    /** The later offsets are in pages that the restore has not copied. */
+    @ParameterizedTest
+    @ValueSource(longs = {60, 560, 600})
+    void theReadersOfARehearsalSkipTheObjectsThatTheOriginalDeletes(long offset) {
+        long first = deleteBelow(restoreWithUnreadRecords(800), offset);
+
+        readRepeatedly();
+
+        assertThat(start()).isEqualTo(first);
+        assertThat(broker().readFrom(first)).isEqualTo(range(first, 800));
+    }
+
+    @Test
+    void noRecordIsSkippedForALaterObjectThatIsLostOrForAStoreThatIsEmpty() {
+        String original = restoreWithUnreadRecords(100);
+        Map<String, byte[]> all = Map.copyOf(broker().store.objects);
+
+        broker().store.objects.clear();
+        readRepeatedly();
+        broker().store.objects.putAll(all);
+        broker().store
+                .objects
+                .remove(RestoreRig.keys(broker(), original, RemoteObjectKeys.OBJECT)
+                        .get(1));
+        readRepeatedly();
+
+        assertThat(start()).isZero();
+    }
+
+    @Test
+    void missingObjectsOfTheOriginalAreSkippedOnlyOnceDeletionsRun() {
+        String original = restoreWithUnreadRecords(100);
+        broker().pauseDeletions();
+        long first = deleteBelow(original, 25);
+        readRepeatedly();
+        assertThat(start()).isZero();
+
+        broker().resumeDeletions();
+        readRepeatedly();
+        assertThat(start()).isEqualTo(first);
+    }
+
+    /** Returns the original's prefix. The records have expired in the copy, which keeps them for their group. */
+    private String restoreWithUnreadRecords(int count) {
+        broker().write(count);
+        takePointAt(0);
+        String original = RemoteObjectKeys.ofPartition(broker().image().clusterId(), ORDERS);
+        restore(expiring(false, 1_000, -1));
+        takePointAt(0);
+        return original;
+    }
+
+    /** Deletes the objects and pages that begin below an offset, and returns the offset of the next object. */
+    private long deleteBelow(String prefix, long offset) {
+        broker().store.objects.keySet().removeIf(key -> key.startsWith(prefix) && numberOf(key) < offset);
+        return numberOf(
+                RestoreRig.keys(broker(), prefix, RemoteObjectKeys.OBJECT).getFirst());
+    }
+
+    private static long numberOf(String key) {
+        return RemoteObjectKeys.parse(key).orElseThrow().number();
+    }
+
+    /** Reads from the start as a consumer does that retries after each failure. */
+    private void readRepeatedly() {
+        for (int attempt = 0; attempt < 20; attempt++) {
+            broker().readFrom(start());
+            broker().pass(2_000);
+        }
     }
 
     @Test

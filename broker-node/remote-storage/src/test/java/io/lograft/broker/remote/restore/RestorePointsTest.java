@@ -21,9 +21,11 @@ import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -31,6 +33,11 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.VerifyStorageRequest;
 import io.lograft.proto.v1.VerifyStorageResponse;
 import io.lograft.testing.Growth;
+import io.lograft.testing.ReachableObjects;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,8 +47,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The real writer, leader and uploader, with the default intervals. The test stands in for the coordinators. */
 final class RestorePointsTest {
@@ -55,6 +64,8 @@ final class RestorePointsTest {
     private Set<PendingTransaction> pending = Set.of();
     private int coordinatorEpoch;
     private RestorePointWriter points;
+    private String metadata = "";
+    private final List<Path> directories = new ArrayList<>();
 
     @BeforeEach
     void start() {
@@ -72,7 +83,11 @@ final class RestorePointsTest {
         }
         BackupContext context = RestoreRig.backupContext(broker);
         RestorePointQueryHandler parts = new RestorePointQueryHandler(
-                broker::image, this::shards, broker.offsets(), broker.registry(), broker.uploads());
+                broker::image,
+                RestoreRig.coordinators(this::shards),
+                broker.offsets(),
+                broker.registry(),
+                broker.uploads());
         LegacyOffsetBackupScheduler legacy =
                 new LegacyOffsetBackupScheduler(context, this::shards, partitions -> completedFuture(Map.of()));
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
@@ -80,7 +95,8 @@ final class RestorePointsTest {
                 new RestorePointWriter.PointSources(
                         () -> completedFuture(null),
                         (leader, asked) -> parts.handle(asked),
-                        RestoreRig.schemas(context, () -> schemas)),
+                        RestoreRig.schemas(context, () -> schemas),
+                        () -> new SpillBuffer(List.copyOf(directories))),
                 legacy,
                 MINUTE_MS);
         backups.start();
@@ -92,7 +108,7 @@ final class RestorePointsTest {
 
     private CompletableFuture<List<GroupOffsetsForBackup>> shards() {
         List<BackedUpGroupOffset> groups = committed.entrySet().stream()
-                .map(group -> new BackedUpGroupOffset(group.getKey(), ORDERS, group.getValue(), ""))
+                .map(group -> new BackedUpGroupOffset(group.getKey(), ORDERS, group.getValue(), metadata))
                 .toList();
         return completedFuture(List.of(
                 new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
@@ -150,6 +166,55 @@ final class RestorePointsTest {
         };
 
         Growth.assertNone(12, step -> change.run(), () -> RestoreRig.backupCosts(broker, change));
+    }
+
+    @Test
+    void manyOffsetsGoThroughATemporaryFile(@TempDir Path root) throws IOException {
+        Path directory = root.resolve("logs");
+        directories.addAll(List.of(root.resolve("failed"), directory));
+        metadata = "m".repeat(2_000);
+        IntStream.range(0, 1_000).forEach(group -> committed.put("group-" + group, group % 4L));
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(RestorePointBlockedReason.DISK));
+
+        Files.createDirectory(directory);
+
+        assertThat(((PointOutcome.Saved) takeNow()).groupCount()).isEqualTo(1_001);
+        // The partition ends at 2.
+        assertThat(newest().groups())
+                .isEqualTo(shards().join().getFirst().offsets().stream()
+                        .map(offset -> offset.upTo(2))
+                        .toList());
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aDraftKeepsNothingOfEachGroup() {
+        ClusterImage image = broker.image();
+        var shard = new PartitionId(
+                image.topic(InternalTopic.OFFSETS.topicName()).orElseThrow().id(), 0);
+        RestorePointBuilder draft = new RestorePointBuilder();
+        draft.advance(image);
+
+        Growth.assertNone(
+                10,
+                step -> {
+                    var offset = new BackedUpGroupOffset("group-" + (1_000 + step), ORDERS, step, "");
+                    draft.onResponse(new RestorePointBuilder.PartitionResponse(
+                            shard, List.of(offset), Set.of(), 0, 0, 0, Optional.of("group-" + (1_001 + step))));
+                    assertThat(draft.takeGroupOffsets()).containsExactly(offset);
+                },
+                () -> Map.of("objects", ReachableObjects.count(draft, image)));
+    }
+
+    @Test
+    void aChangeOfAnOffsetOrOfItsMetadataAloneIsSaved() {
+        committed.put("stage", 1L);
+        broker.pass(MINUTE_MS);
+        assertThat(savedOffset()).isEqualTo(1);
+
+        metadata = "changed";
+        broker.pass(MINUTE_MS);
+        assertThat(newest().groups().getFirst().metadata()).isEqualTo("changed");
     }
 
     @Test

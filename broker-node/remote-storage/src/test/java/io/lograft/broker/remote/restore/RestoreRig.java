@@ -8,6 +8,8 @@ import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.ClusterStateBackupStep;
+import io.lograft.broker.remote.backup.CoordinatorOffsetSource;
+import io.lograft.broker.remote.backup.CoordinatorOffsetSource.OffsetsPage;
 import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.MetadataBackupWriter;
 import io.lograft.broker.remote.backup.RestorePointWriter;
@@ -17,6 +19,7 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
+import io.lograft.broker.remote.point.RestorePointBuilder.GroupRange;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.metadata.command.Feature;
@@ -131,6 +134,42 @@ final class RestoreRig {
                 new BackupObjectKeys.Version(directory, broker.image().index(), broker.wallMs()).key(), point.encode());
     }
 
+    /** Stands in for coordinators that have these shards. Each page has the offsets of up to a hundred groups. */
+    static CoordinatorOffsetSource coordinators(Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> shards) {
+        return new CoordinatorOffsetSource() {
+            @Override
+            public CompletableFuture<Optional<OffsetsPage>> groups(int partition, GroupRange range) {
+                return ofKind(BackupObjectKeys.GROUPS)
+                        .thenApply(all -> all.stream()
+                                .filter(shard -> shard.partition() == partition)
+                                .findFirst()
+                                .map(shard -> pageOf(shard, range)));
+            }
+
+            @Override
+            public CompletableFuture<List<GroupOffsetsForBackup>> queues() {
+                return ofKind(BackupObjectKeys.QUEUES);
+            }
+
+            private CompletableFuture<List<GroupOffsetsForBackup>> ofKind(BackupObjectKeys kind) {
+                return shards.get()
+                        .thenApply(all -> all.stream()
+                                .filter(shard -> shard.kind() == kind)
+                                .toList());
+            }
+        };
+    }
+
+    private static OffsetsPage pageOf(GroupOffsetsForBackup shard, GroupRange range) {
+        var rest = BackedUpGroupOffset.byGroup(shard.offsets()).tailMap(range.fromGroup());
+        List<BackedUpGroupOffset> offsets =
+                rest.values().stream().limit(100).flatMap(List::stream).toList();
+        return new OffsetsPage(
+                new GroupOffsetsForBackup(
+                        shard.kind(), shard.partition(), shard.leaderEpoch(), offsets, Map.of(), shard.pending()),
+                rest.keySet().stream().skip(100).findFirst());
+    }
+
     /** Of a registry without schemas. */
     static ClusterStateBackupStep schemas(BackupContext context, Supplier<CompletableFuture<?>> catchUp) {
         return new SchemaBackupWriter<SchemaRegistryBackupFile>(context, Optional::empty, catchUp, state -> state);
@@ -163,7 +202,10 @@ final class RestoreRig {
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
                 new RestorePointWriter.PointSources(
-                        Assertions::fail, (leader, questions) -> Assertions.fail(), schemas(context, Assertions::fail)),
+                        Assertions::fail,
+                        (leader, questions) -> Assertions.fail(),
+                        schemas(context, Assertions::fail),
+                        Assertions::fail),
                 legacy,
                 1_000);
         backups.start();

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.broker.api.remote.BackupServiceApi;
 import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.app.OffsetBackupCollector;
+import io.lograft.broker.app.PagedOffsetCollector;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
@@ -19,6 +20,7 @@ import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.transport.PeerCalls;
@@ -72,14 +74,18 @@ final class BrokerRestores {
                         (leader, asked) -> new RestorePointPeerClient(peers)
                                 .query(leader, run.mistake().forLeaders(asked))
                                 .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
-                        schemas),
+                        schemas,
+                        () -> new SpillBuffer(List.of())),
                 legacy,
                 BACKUP_INTERVAL_MS);
         backups.start();
         legacy.start(BACKUP_INTERVAL_MS);
         points = backups.points();
         service = new BackupServiceApi(
-                process.brokerId(), broker.ledParts(coordinated), Optional.of(backups.points()), peers);
+                process.brokerId(),
+                broker.ledParts(new PagedOffsetCollector(groups, coordinated)),
+                Optional.of(backups.points()),
+                peers);
         RestoreContext context = new RestoreContext(
                 session::image,
                 session::submit,

@@ -6,7 +6,6 @@ import io.lograft.broker.api.queue.QueueRedriveHandler;
 import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.queue.QueueSettingsView;
 import io.lograft.broker.api.queue.RedriveOffsetCommitter;
-import io.lograft.broker.app.OffsetBackupCollector;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
@@ -34,6 +33,7 @@ import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.service.ShareGroupService;
+import io.lograft.broker.remote.backup.CoordinatorOffsetSource;
 import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
@@ -136,7 +136,7 @@ final class CombinedBroker {
                 SimTiering.readerSizes(process, CACHE_BYTES),
                 RemoteTransferRateLimiter.unlimited(),
                 remoteLoop,
-                uploads::reportLostPage);
+                uploads::reportLostObject);
         member.repairs().readBucketBy(remote.repairs()::read);
         intakes = new ProduceBatchDispatcher.Environment(member.registry(), facts, loops);
         offsets =
@@ -183,7 +183,7 @@ final class CombinedBroker {
         return logs;
     }
 
-    RestorePointQueryHandler ledParts(OffsetBackupCollector coordinated) {
+    RestorePointQueryHandler ledParts(CoordinatorOffsetSource coordinated) {
         return new RestorePointQueryHandler(session::image, coordinated, offsets, member.registry(), uploads);
     }
 

@@ -136,7 +136,8 @@ enum CombinedMistake {
                                 query.uploadBelow(),
                                 query.saved()
                                         .map(needs -> new RestorePointBuilder.Announcement(
-                                                needs.startOffset(), Long.MAX_VALUE))))
+                                                needs.startOffset(), Long.MAX_VALUE)),
+                                query.groups()))
                         .toList();
     }
 

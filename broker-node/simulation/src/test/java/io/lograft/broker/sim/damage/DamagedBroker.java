@@ -91,7 +91,7 @@ final class DamagedBroker {
                 SimTiering.readerSizes(process, CACHE_BYTES),
                 RemoteTransferRateLimiter.unlimited(),
                 loop,
-                uploads::reportLostPage);
+                uploads::reportLostObject);
         process.member().repairs().readBucketBy(remote.repairs()::read);
         return remote;
     }

@@ -102,7 +102,7 @@ public final class SimTiering {
                 readerSizes(process, CACHE_BYTES),
                 RemoteTransferRateLimiter.unlimited(),
                 loop,
-                uploads::reportLostPage);
+                uploads::reportLostObject);
         process.member().repairs().readBucketBy(reader.repairs()::read);
         return reader;
     }
