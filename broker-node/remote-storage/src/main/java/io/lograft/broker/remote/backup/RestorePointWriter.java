@@ -201,7 +201,8 @@ public final class RestorePointWriter implements ClusterTask {
             origin = image.remote().origin();
             saved = null;
         }
-        if (isOutdated || (running == null && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
+        Optional<Attempt> broken = Optional.ofNullable(running).filter(attempt -> attempt.isBroken);
+        if (isOutdated || ((running == null || broken.isPresent()) && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
             if (wantedNumber > attemptCount) {
                 // An operator's point replaces whatever backup the store may have lost.
                 writer.invalidate();
@@ -210,6 +211,7 @@ public final class RestorePointWriter implements ClusterTask {
             }
             endAttempt();
             running = new Attempt();
+            broken.ifPresent(running::replace);
             dueMs = nowMs() + intervalMs;
         }
     }
@@ -240,7 +242,7 @@ public final class RestorePointWriter implements ClusterTask {
     private void publish() {
         status = new PointStatus(
                 saved == null || writer.savedMs() == 0 ? writer.savedMs() : saved.wallMs,
-                running == null ? 0 : nowMs() - running.begunMs,
+                running == null ? 0 : nowMs() - running.delayedSinceMs,
                 Optional.ofNullable(running).map(attempt -> attempt.blockedReason));
     }
 
@@ -271,16 +273,26 @@ public final class RestorePointWriter implements ClusterTask {
         /** The last work that was begun. The encoder is in use only until that is over. */
         private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
 
-        /** The groups' offsets that the encoder has not taken yet. */
-        private List<BackedUpGroupOffset> page = List.of();
+        /** The encoder's file has failed, so only a new attempt can succeed. Set on the encoder's thread. */
+        private volatile boolean isBroken;
+
+        private long delayedSinceMs = begunMs;
 
         private boolean requestsUploads = saved == null || number == wantedNumber;
 
+        /** Operators and callers see one delay, however often the file fails. */
+        void replace(Attempt broken) {
+            delayedSinceMs = broken.delayedSinceMs;
+            blockedReason = broken.blockedReason;
+            requestsUploads |= broken.requestsUploads;
+        }
+
         void proceed() {
-            page = page.isEmpty() && !isWaiting ? draft.takeGroupOffsets() : page;
             if (context.image().get().remote().isBeingRestored()) {
                 blockedReason = RestorePointBlockedReason.RESTORE;
-            } else if (!isWaiting && !page.isEmpty()) {
+            } else if (isBroken) {
+                blockedReason = RestorePointBlockedReason.DISK;
+            } else if (!isWaiting && draft.hasGroupOffsets()) {
                 encodePage();
             } else if (!isWaiting) {
                 await(
@@ -320,18 +332,21 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         private void encodePage() {
-            List<BackedUpGroupOffset> offsets = page;
+            List<BackedUpGroupOffset> offsets = draft.takeGroupOffsets();
             Runnable encoding = () -> {
                 try {
                     encoder.addGroups(offsets);
                 } catch (IOException failed) {
-                    throw new UncheckedIOException(failed);
+                    throw fileFailed(failed);
                 }
             };
-            await(CompletableFuture.runAsync(encoding, context.encoders()), RestorePointBlockedReason.DISK, () -> {
-                page = List.of();
-                proceed();
-            });
+            await(CompletableFuture.runAsync(encoding, context.encoders()), RestorePointBlockedReason.DISK, this::proceed);
+        }
+
+        private UncheckedIOException fileFailed(IOException failure) {
+            isBroken = true;
+            LOG.warn("the temporary file of a restore point has failed: {}", failure.toString());
+            return new UncheckedIOException(failure);
         }
 
         /** The point comes last, so that the store has its topics, and the schemas of its records. */
@@ -375,7 +390,7 @@ public final class RestorePointWriter implements ClusterTask {
             try {
                 return encoder.encode(withoutGroups);
             } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
+                throw fileFailed(failed);
             }
         }
 

@@ -22,7 +22,6 @@ public final class RestorePointEncoder implements AutoCloseable {
         this.groups = groups;
     }
 
-    /** After a failure, none of the offsets is added. */
     public void addGroups(List<BackedUpGroupOffset> offsets) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.store;
 
+import java.util.Map;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -33,12 +34,11 @@ public final class SpillBuffer implements AutoCloseable {
 
     private ByteBuffer mapped;
 
-    /** The file goes to the first of the directories that takes it. */
+    /** The file goes to the directory with the most free space that takes it. */
     public SpillBuffer(List<Path> directories) {
         this.directories = directories;
     }
 
-    /** After a failure, the content is as before, and the call may be repeated. */
     public void append(byte[] bytes) throws IOException {
         if (bytes.length > Integer.MAX_VALUE - sizeBytes) {
             throw new IOException("an object cannot have more than 2 GiB");
@@ -55,7 +55,12 @@ public final class SpillBuffer implements AutoCloseable {
 
     private void spill() throws IOException {
         IOException failure = new IOException("there is no directory for a temporary file");
-        for (Path directory : directories) {
+        List<Path> byFreeSpace = directories.stream()
+                .map(directory -> Map.entry(directory, directory.toFile().getUsableSpace()))
+                .sorted(Map.Entry.<Path, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
+        for (Path directory : byFreeSpace) {
             try {
                 file = FileChannel.open(
                         directory.resolve("." + UUID.randomUUID() + ".tmp"),
