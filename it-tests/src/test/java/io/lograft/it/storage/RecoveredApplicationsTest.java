@@ -8,8 +8,10 @@ import static io.lograft.it.storage.ShopApplications.QUEUE;
 import static io.lograft.it.storage.ShopApplications.REPARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.TopicListing;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
@@ -18,6 +20,7 @@ import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.it.storage.ShopApplications.Start;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +28,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -66,9 +72,7 @@ class RecoveredApplicationsTest {
     @Test
     void deletedTopicsComeBackWhileTheApplicationsRun() throws IOException {
         openTheShop(uploadsTo(bucket()));
-        // The manual asks for this with Kafka Streams. Otherwise results go to a topic that a client has created again.
         List<Shell.Result> commands = new ArrayList<>();
-        commands.add(eastAdmin.tries("broker config --set topic.policy.reserve.deleted.pattern=.*"));
         try (ShopApplications applications = start(east, Start.WORKING)) {
             List<String> backlog = workThenBuildABacklog(applications);
 
@@ -161,13 +165,39 @@ class RecoveredApplicationsTest {
         awaitNoMembers(east);
         awaitNoMembers(west);
 
-        eastAdmin.runs(
-                "mirror create back --reverse --from " + west.kafkaBootstrap(),
-                "--save",
-                directory.resolve("unmirrored.jsonl").toString());
+        Path saved = directory.resolve("unmirrored.jsonl");
+        takeTheWayBackThroughKills(saved);
         eastAdmin.runs("mirror promote back");
         west.kill(west.ids());
         assertTheShopIsWholeIn(east);
+        assertThat(Files.readAllLines(saved))
+                .filteredOn(line -> line.contains("\"invoices\""))
+                .hasSize(BACKLOG);
+    }
+
+    /** The mirror's broker is killed after each step that shows. The command goes on, or fails and is repeated. */
+    private void takeTheWayBackThroughKills(Path saved) throws IOException {
+        UnaryOperator<Shell.Result> unlessDone = earlier -> earlier.status() == 0
+                ? earlier
+                : eastAdmin.tries(
+                        "mirror create back --reverse --from " + west.kafkaBootstrap(), "--save", saved.toString());
+        try (Lograft cluster = Lograft.connect(east.bootstrap())) {
+            Admin admin = cluster.admin();
+            TopicId invoices = admin.describeTopic(INVOICES.topic()).id();
+            Callable<Boolean> hasMirror = () -> !admin.mirrors().list().isEmpty();
+            List<Callable<Boolean>> steps = List.of(
+                    () -> admin.describeTopic(ORDERS.topic()).configs().containsKey("read.only") || hasMirror.call(),
+                    () -> admin.listTopics().stream().map(TopicListing::id).noneMatch(invoices::equals),
+                    hasMirror);
+            CompletableFuture<Shell.Result> command = CompletableFuture.completedFuture(new Shell.Result(1, "", ""));
+            for (Callable<Boolean> step : steps) {
+                command = command.thenApplyAsync(unlessDone, Thread.ofPlatform()::start);
+                Eventually.holds(Operator.WAIT, "the way back has taken step " + steps.indexOf(step), step);
+                east.kill(east.ids());
+                east.restart(east.ids());
+            }
+            unlessDone.apply(command.join()).orFail();
+        }
     }
 
     private String bucket() throws IOException {

@@ -116,7 +116,7 @@ class UndeleteWithClientsTest {
                     Operator.WAIT,
                     "the creation is refused",
                     () -> brokers.said(1).contains("keeps its name"));
-            assertThat(operator.runs("topic restore reserved")).doesNotContain("another topic");
+            assertThat(operator.runs("topic restore reserved")).doesNotContain("-replaced-");
             waiting.get();
             assertThat(read("reserved")).containsExactly(before.getFirst(), "waits");
         }
