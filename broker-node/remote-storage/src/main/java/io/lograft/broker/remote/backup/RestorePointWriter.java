@@ -202,7 +202,8 @@ public final class RestorePointWriter implements ClusterTask {
             saved = null;
         }
         Optional<Attempt> broken = Optional.ofNullable(running).filter(attempt -> attempt.isBroken);
-        if (isOutdated || ((running == null || broken.isPresent()) && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
+        if (isOutdated
+                || ((running == null || broken.isPresent()) && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
             if (wantedNumber > attemptCount) {
                 // An operator's point replaces whatever backup the store may have lost.
                 writer.invalidate();
@@ -340,7 +341,10 @@ public final class RestorePointWriter implements ClusterTask {
                     throw fileFailed(failed);
                 }
             };
-            await(CompletableFuture.runAsync(encoding, context.encoders()), RestorePointBlockedReason.DISK, this::proceed);
+            await(
+                    CompletableFuture.runAsync(encoding, context.encoders()),
+                    RestorePointBlockedReason.DISK,
+                    this::proceed);
         }
 
         private UncheckedIOException fileFailed(IOException failure) {
