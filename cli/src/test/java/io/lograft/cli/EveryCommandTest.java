@@ -227,6 +227,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "schema delete --help", "Usage: lograft schema delete"),
                 new Row(Cluster.TOPICS, "schema register größe DIR/keins", "no such file: DIR/keins", 1),
                 new Row(Cluster.TOPICS, "schema check größe DIR/lög --reference ö", "is not like NAME=SUBJECT", 2),
+                new Row(Cluster.TOPICS, "schema infer größe", "the sample of größe has no JSON value", 1),
                 new Row(Cluster.TOPICS, "schema import --from größe", "the URL must be http://", 2),
                 new Row(Cluster.TOPICS, "mirror create --help", "Usage: lograft mirror create"),
                 new Row(Cluster.TOPICS, "mirror list --help", "Usage: lograft mirror list"),

@@ -10,7 +10,7 @@ import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicState;
-import io.lograft.table.decode.TableValueDecoder;
+import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.IcebergTableCatalog;
 import io.lograft.table.lake.IcebergTableMaintenance;
@@ -54,7 +54,7 @@ final class IcebergTableWriterTask implements Runnable {
     private final String topic;
     private final TableCommitCore core;
     private final TableSourceTopicReader source;
-    private final TableValueDecoder decoding;
+    private final TableRecordDecoder decoding;
     private final TableBackfillTarget goal = new TableBackfillTarget();
     private final CountDownLatch stop = new CountDownLatch(1);
 
@@ -89,7 +89,7 @@ final class IcebergTableWriterTask implements Runnable {
         this.core = core;
         source = new TableSourceTopicReader(
                 setup.cluster(), topic, setup.memory().prefetchBytes());
-        decoding = new TableValueDecoder(setup.registry(), topic, job.subject());
+        decoding = new TableRecordDecoder(setup.registry(), topic, job.subject(), job.decoding());
         report = new IcebergTableTaskReport(
                 IcebergTableStatus.unread(job.destination().nameOf(topic)), Map.of());
         maintenanceDueNs = System.nanoTime()

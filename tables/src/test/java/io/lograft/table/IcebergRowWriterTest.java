@@ -59,9 +59,11 @@ class IcebergRowWriterTest {
                         "(s=first at=1970-01-01T00:00Z)",
                         "(_error=it is cut off or malformed near byte 1, in field 's' _raw=00000000011401)",
                         "(_error=the timestamp 9223372036854775807 is out of range, in field 'at'"
-                                + " _raw=0000000001086c617465feffffffffffffffff01)",
-                        "(_error=the registry has no schema 99 _raw=0000000063)",
-                        "(_error=it names no schema; --subject orders-value decodes such values _raw=78)",
+                                + " _raw=0000000001086c617465feffffffffffffffff01 s=late)",
+                        "(_error=the registry has no schema 99; import the schemas, or give --value bytes if the values"
+                                + " have none; then --decode-again repairs this row _raw=0000000063)",
+                        "(_error=it names no schema; --subject orders-value decodes such values; then --decode-again"
+                                + " repairs this row _raw=78)",
                         "(s=last at=1970-01-01T00:00Z)");
     }
 

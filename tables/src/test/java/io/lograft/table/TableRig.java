@@ -1,5 +1,12 @@
 package io.lograft.table;
 
+import org.apache.iceberg.UpdateSchema;
+import java.util.function.UnaryOperator;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
+import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
+import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
+import io.lograft.cli.table.IcebergDecodingParameters;
 import com.google.gson.JsonObject;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -7,7 +14,7 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
-import io.lograft.table.decode.TableValueDecoder;
+import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.TestLake;
 import java.io.IOException;
@@ -27,11 +34,15 @@ import org.apache.iceberg.types.Types;
 final class TableRig {
     final TestLake lake = new TestLake();
     Optional<String> subject = Optional.empty();
+    Optional<Integer> subjectVersion = Optional.empty();
+    ValueFormat valueFormat = ValueFormat.AUTO;
+    boolean acceptsUndecoded;
+    boolean hasKeySubject;
     boolean isRegistryDown;
 
     private final List<ParsedSchema> schemas = new ArrayList<>();
     private IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
-    private long offset;
+    long offset;
 
     /** The following values have this schema. */
     TableRig schema(SchemaFormat format, String text) throws InvalidSchemaException {
@@ -56,7 +67,20 @@ final class TableRig {
     }
 
     TableRig raw(byte[] value) {
-        return add(new IcebergCommitRecordBuffer.Entry(0, offset, 0, 0, null, value, List.of()));
+        return keyed(null, value);
+    }
+
+    TableRig plain(String value) {
+        return raw(value.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the JSON in the newest schema, with that schema's id. */
+    byte[] encoded(String json) throws IOException {
+        return SchemaEnvelope.prefixed(schemas.size(), payloadOf(json));
+    }
+
+    TableRig keyed(byte[] key, byte[] value) {
+        return add(new IcebergCommitRecordBuffer.Entry(0, offset, 0, 0, key, value, List.of()));
     }
 
     TableRig add(IcebergCommitRecordBuffer.Entry entry) {
@@ -67,18 +91,33 @@ final class TableRig {
 
     List<DataFile> commit() throws IOException {
         IcebergTable table = lake.load();
-        TableValueDecoder decoding = new TableValueDecoder(ParsedSchemaFetcher.of(this::answer), "orders", subject);
-        List<DataFile> files = new IcebergRowWriter(table, decoding, TestLake.NOW).write(round);
+        List<DataFile> files = new IcebergRowWriter(table, decoder(), TestLake.NOW).write(round);
         round = new IcebergCommitRecordBuffer();
         table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
         return files;
+    }
+
+    TableRecordDecoder decoder() {
+        return new TableRecordDecoder(
+                ParsedSchemaFetcher.of(this::answer),
+                "orders",
+                subject,
+                new IcebergDecodingParameters(valueFormat, KeyFormat.AUTO, subjectVersion, acceptsUndecoded, false));
     }
 
     private String answer(String path) throws IOException {
         if (isRegistryDown) {
             throw new IOException("the registry is down");
         }
-        int id = path.startsWith("/subjects/") ? schemas.size() : Integer.parseInt(path.replaceAll(".*ids/|\\?.*", ""));
+        if (path.contains("-key/") && !hasKeySubject) {
+            return null;
+        }
+        if (path.contains("/versions?")) {
+            return IntStream.rangeClosed(1, schemas.size()).boxed().toList().toString();
+        }
+        int id = path.contains("/versions/-1")
+                ? schemas.size()
+                : Integer.parseInt(path.replaceAll(".*(ids|versions)/|\\?.*", ""));
         if (id < 1 || id > schemas.size()) {
             return null;
         }
@@ -94,6 +133,13 @@ final class TableRig {
         return lake.rows().stream().map(TableRig::text).toList();
     }
 
+    /** Changes the columns, as the table's owner does in another engine. */
+    TableRig alter(UnaryOperator<UpdateSchema> change) throws IOException {
+        commit();
+        change.apply(lake.table().updateSchema()).commit();
+        return this;
+    }
+
     /** The columns of the values. */
     String columns() throws IOException {
         return lake.load().schema().columns().stream()
@@ -107,6 +153,7 @@ final class TableRig {
             case Record row ->
                 row.struct().fields().stream()
                         .filter(field -> field.fieldId() > 13 || field.name().matches("_error|_raw"))
+                        .filter(field -> !field.name().equals("_message_type"))
                         .filter(field -> row.getField(field.name()) != null)
                         .map(field -> field.name() + "=" + text(row.getField(field.name())))
                         .collect(Collectors.joining(" ", "(", ")"));

@@ -36,6 +36,8 @@ final class TablesArchitectureTest {
             .resideInAnyPackage(
                     "..table.column",
                     "org.apache.iceberg",
+                    "com.google.gson",
+                    "org.apache.iceberg.avro",
                     "org.apache.iceberg.data",
                     "org.apache.iceberg.types",
                     "java.lang..",

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             SchemaListCommands.DescribeSchema.class,
             RegisterSchemaCommand.class,
             CheckSchemaCommand.class,
+            InferSchemaCommand.class,
             SchemaConfigCommand.class,
             DeleteSchemaCommand.class,
             ImportSchemasCommand.class

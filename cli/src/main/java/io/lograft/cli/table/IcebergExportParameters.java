@@ -21,6 +21,7 @@ public record IcebergExportParameters(
         String group,
         CliSchemaRegistryLocator registry,
         Optional<String> subject,
+        IcebergDecodingParameters decoding,
         Duration commitInterval,
         Duration maintenanceInterval,
         Optional<Adoption> adoption,

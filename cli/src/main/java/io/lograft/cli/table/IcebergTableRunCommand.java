@@ -91,8 +91,11 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     @Option(
             names = "--subject",
             paramLabel = "SUBJECT",
-            description = "Decode values that have no schema id by the newest version of this subject.")
+            description = "Decode values that have no schema id by this subject.")
     private String subject;
+
+    @Mixin
+    private IcebergDecodingOptions decoding;
 
     @Option(
             names = "--accept-gap",
@@ -171,6 +174,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 Objects.requireNonNullElseGet(group, destination::defaultGroup),
                 new CliSchemaRegistryLocator(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
                 Optional.ofNullable(subject),
+                decoding.parameters(spec, subject),
                 commitInterval,
                 upkeepInterval,
                 Optional.ofNullable(adoption),

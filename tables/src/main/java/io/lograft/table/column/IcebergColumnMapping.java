@@ -1,143 +1,233 @@
 package io.lograft.table.column;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.apache.iceberg.Schema;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
 /**
- * Maps decoded record values of one type to the columns of an Iceberg table, for one version of the table's schema. It
- * also lists the schema changes that the table needs to hold such values.
+ * Maps decoded values of one type to the columns of an Iceberg table, and works out the columns that the table needs for
+ * them. Columns are added and widened, so queries and old files stay valid. Owned by: the table's thread.
  */
 public final class IcebergColumnMapping {
-    private final List<IcebergColumnChange> changes = new ArrayList<>();
+    private static final int FLAWS_MAX = 5;
+
+    /** The type of a column, and the conversion of a value that is neither null nor flawed. */
+    private record Column(Type type, UnaryOperator<Object> conversion) {}
+
+    private record Slot(int index, UnaryOperator<Object> fromField, int position, UnaryOperator<Object> conversion) {}
+
+    private record Fields(Types.StructType type, List<Slot> slots) {
+        void fill(GenericRecord row, Object[] values) {
+            for (Slot slot : slots) {
+                Object value = values[slot.index()];
+                if (value != null) {
+                    row.set(slot.position(), slot.conversion().apply(slot.fromField().apply(value)));
+                }
+            }
+        }
+    }
+
+    private final TableColumns table;
     private final TableRowCellLimiter cells = new TableRowCellLimiter();
-    private final UnaryOperator<Object> toRow;
+    private final List<TableColumnLink> links = new ArrayList<>();
+    private final Fields top;
+    private final TableColumns needed;
+    private int lastId;
 
-    /** Counts the new fields. It also gives them ids, which the table replaces. */
-    private int addedCount;
+    /** Those of the row that is being filled. */
+    private List<String> flaws = List.of();
 
-    public IcebergColumnMapping(Schema table, TableValueType.Struct shape) {
-        toRow = struct(IcebergColumnChange.TOP, table.asStruct(), shape, IcebergMetadataColumns::isReserved);
+    public IcebergColumnMapping(TableColumns table, TableValueType.Struct shape) {
+        this.table = table;
+        lastId = table.lastId();
+        top = fields(TableColumnLink.TOP, table.schema().asStruct(), shape, "");
+        needed = table.with(top.type(), lastId, links);
     }
 
-    /** Returns the schema changes that this type needs. After applying them, create a new mapping. */
-    public List<IcebergColumnChange> changes() {
-        return List.copyOf(changes);
-    }
-
-    /** How many fields the changes add, counting nested ones. */
-    public int addedCount() {
-        return addedCount;
+    /** Returns the columns that the table must have first. It is the given object if the table has them. */
+    public TableColumns neededColumns() {
+        return needed;
     }
 
     /**
-     * A row in which all other columns are null. The table's structs may be wider than the value's, so this can exceed
-     * the {@link TableRowCellLimiter}.
+     * Sets the value's columns in a row of the {@link #neededColumns}, and adds the reasons of its first flawed fields
+     * to the list. The table's structs may be wider than the value's, so this can exceed the {@link
+     * TableRowCellLimiter}.
      */
-    public GenericRecord rowOf(Object[] values) {
-        if (!changes.isEmpty()) {
-            throw new IllegalStateException("the table still needs " + changes);
-        }
+    public void fill(GenericRecord row, Object[] values, List<String> rowFlaws) {
         cells.beginRecord();
-        return (GenericRecord) toRow.apply(values);
+        flaws = rowFlaws;
+        top.fill(row, values);
     }
 
-    private record Slot(int index, int position, UnaryOperator<Object> conversion) {}
-
-    private UnaryOperator<Object> struct(
-            int id, Types.StructType type, TableValueType.Struct shape, Predicate<String> isReserved) {
-        TableColumnNameResolver choice = new TableColumnNameResolver(type.fields(), isReserved);
-        List<Slot> slots = new ArrayList<>();
+    private Fields fields(int id, Types.StructType type, TableValueType.Struct shape, String prefix) {
+        TableColumnResolver resolver = new TableColumnResolver(table, id, type);
+        AvroUnionAdapter unions = new AvroUnionAdapter(table);
+        List<AvroUnionAdapter.Adapted> adapted = new ArrayList<>();
+        List<Integer> indexes = new ArrayList<>();
         for (int index = 0; index < shape.fields().size(); index++) {
             TableValueType.Field field = shape.fields().get(index);
-            String name = choice.nameOf(field);
-            Types.NestedField column = type.field(name);
-            if (column == null) {
-                addedCount++;
-                changes.add(new IcebergColumnChange.Add(
-                        id, name, newType(field.shape()), TableColumnNameResolver.docFor(field)));
-            } else {
-                slots.add(new Slot(index, type.fields().indexOf(column), conversion(column, field.shape())));
+            for (AvroUnionAdapter.Adapted part : unions.adapt(field, resolver.columnsOf(field))) {
+                adapted.add(part);
+                indexes.add(index);
             }
         }
-        GenericRecord empty = GenericRecord.create(type);
-        return value -> {
-            Object[] values = (Object[]) value;
-            cells.take(empty.size());
-            GenericRecord row = empty.copy();
-            for (Slot slot : slots) {
-                row.set(slot.position(), converted(values[slot.index()], slot.conversion()));
+        TableColumnLink[] found = resolver.resolve(
+                adapted.stream().map(AvroUnionAdapter.Adapted::field).toList());
+        List<Types.NestedField> columns = withDistinctNames(type, resolver);
+        List<Integer> ids =
+                type.fields().stream().map(Types.NestedField::fieldId).toList();
+        List<Slot> slots = new ArrayList<>();
+        for (int at = 0; at < found.length; at++) {
+            TableValueType.Field field = adapted.get(at).field();
+            int position = found[at] == null ? columns.size() : ids.indexOf(found[at].id());
+            if (position >= 0) {
+                UnaryOperator<Object> conversion = found[at] == null
+                        ? add(columns, id, resolver.newName(field), field, prefix)
+                        : update(columns, position, found[at], field, prefix);
+                slots.add(new Slot(indexes.get(at), adapted.get(at).fromValue(), position, conversion));
             }
-            return row;
-        };
+        }
+        return new Fields(Types.StructType.of(columns), slots);
     }
 
-    private UnaryOperator<Object> conversion(Types.NestedField column, TableValueType shape) {
-        Type type = column.type();
+    /** No file can be written while two columns have one name in Parquet, so the newer one has no values yet. */
+    private static List<Types.NestedField> withDistinctNames(Types.StructType type, TableColumnResolver resolver) {
+        List<Types.NestedField> columns = new ArrayList<>(type.fields());
+        Set<String> names = new HashSet<>();
+        type.fields().stream()
+                .sorted(Comparator.comparingInt(Types.NestedField::fieldId))
+                .forEachOrdered(column -> {
+                    if (!names.add(TableColumnResolver.nameInFiles(column.name()))) {
+                        columns.set(
+                                columns.indexOf(column),
+                                Types.NestedField.from(column)
+                                        .withName(resolver.otherName(column))
+                                        .build());
+                    }
+                });
+        return columns;
+    }
+
+    private UnaryOperator<Object> add(
+            List<Types.NestedField> columns, int parentId, String name, TableValueType.Field field, String prefix) {
+        int id = ++lastId;
+        Column column = column(id, null, field.shape(), prefix + field.name());
+        columns.add(Types.NestedField.optional(id, name, column.type(), TableColumnLink.docFor(field)));
+        link(TableColumnLink.of(parentId, columns.getLast()), field, column.type());
+        return guarded(column, prefix + field.name());
+    }
+
+    private UnaryOperator<Object> update(
+            List<Types.NestedField> columns,
+            int position,
+            TableColumnLink link,
+            TableValueType.Field field,
+            String prefix) {
+        Types.NestedField old = columns.get(position);
+        Column column = column(old.fieldId(), old.type(), field.shape(), prefix + field.name());
+        columns.set(position, Types.NestedField.from(old).ofType(column.type()).build());
+        link(link, field, column.type());
+        return guarded(column, prefix + field.name());
+    }
+
+    private void link(TableColumnLink link, TableValueType.Field field, Type type) {
+        Type innermost = type;
+        while (innermost.isListType() || innermost.isMapType()) {
+            innermost = innermost.asNestedType().fields().getLast().type();
+        }
+        String unit = field.shape().innermost() instanceof TableValueType.Declared declared
+                        && !TableColumnResolver.holds(innermost, declared.type())
+                ? declared.unit()
+                : link.unit();
+        links.add(link.withAlias(TableColumnResolver.escaped(field.name()))
+                .withAlias(field.identity())
+                .withUnit(unit));
+    }
+
+    /** Maps a type to the column with this id. The column's present type is null if it is new. */
+    private Column column(int id, Type old, TableValueType shape, String path) {
         return switch (shape) {
             case TableValueType.Scalar scalar -> {
-                if (!IcebergTypePromotion.includes(type.asPrimitiveType(), scalar.type())) {
-                    changes.add(new IcebergColumnChange.Widen(column.fieldId(), scalar.type()));
-                }
-                yield IcebergTypePromotion.conversion(type, scalar.type());
+                Type type = old != null && IcebergTypePromotion.includes(old.asPrimitiveType(), scalar.type())
+                        ? old
+                        : scalar.type();
+                yield new Column(type, IcebergTypePromotion.conversion(type, scalar.type()));
             }
-            case TableValueType.AsJson json -> UnaryOperator.identity();
-            case TableValueType.Struct struct -> struct(column.fieldId(), type.asStructType(), struct, name -> false);
-            case TableValueType.ListOf list ->
-                ofList(conversion(type.asListType().fields().getFirst(), list.element()));
-            case TableValueType.MapOf map ->
-                ofMap(conversion(type.asMapType().fields().getLast(), map.value()));
+            case TableValueType.Declared declared -> {
+                boolean isPlain = old != null && !TableColumnResolver.holds(old, declared.type());
+                Column inner = column(id, old, isPlain ? declared.plain() : declared.type(), path);
+                UnaryOperator<Object> first = isPlain ? declared.toPlain() : declared.toType();
+                UnaryOperator<Object> second = guarded(inner, path);
+                yield new Column(inner.type(), value -> second.apply(first.apply(value)));
+            }
+            case TableValueType.AsJson json -> new Column(TableValueType.STRING.type(), UnaryOperator.identity());
+            case TableValueType.Struct struct ->
+                struct(fields(id, old == null ? Types.StructType.of() : old.asStructType(), struct, path + "."));
+            case TableValueType.ListOf list -> list(old == null ? null : old.asListType(), list, path);
+            case TableValueType.MapOf map -> map(old == null ? null : old.asMapType(), map, path);
         };
     }
 
-    private static UnaryOperator<Object> ofList(UnaryOperator<Object> ofElement) {
-        return value -> {
+    private Column struct(Fields fields) {
+        GenericRecord empty = GenericRecord.create(fields.type());
+        return new Column(fields.type(), value -> {
+            cells.take(empty.size());
+            GenericRecord row = empty.copy();
+            fields.fill(row, (Object[]) value);
+            return row;
+        });
+    }
+
+    private Column list(Types.ListType old, TableValueType.ListOf shape, String path) {
+        int id = old == null ? ++lastId : old.elementId();
+        Column element = column(id, old == null ? null : old.elementType(), shape.element(), path);
+        UnaryOperator<Object> ofElement = guarded(element, path);
+        Type type = old == null || old.isElementOptional()
+                ? Types.ListType.ofOptional(id, element.type())
+                : Types.ListType.ofRequired(id, element.type());
+        return new Column(type, value -> {
             List<Object> elements = new ArrayList<>(((List<?>) value).size());
-            ((List<?>) value).forEach(element -> elements.add(converted(element, ofElement)));
+            ((List<?>) value).forEach(each -> elements.add(ofElement.apply(each)));
             return elements;
-        };
+        });
     }
 
-    private static UnaryOperator<Object> ofMap(UnaryOperator<Object> ofValue) {
-        return value -> {
+    private Column map(Types.MapType old, TableValueType.MapOf shape, String path) {
+        int keyId = old == null ? ++lastId : old.keyId();
+        int id = old == null ? ++lastId : old.valueId();
+        Column inner = column(id, old == null ? null : old.valueType(), shape.value(), path);
+        UnaryOperator<Object> ofValue = guarded(inner, path);
+        Type type = old == null || old.isValueOptional()
+                ? Types.MapType.ofOptional(keyId, id, shape.key().type(), inner.type())
+                : Types.MapType.ofRequired(keyId, id, shape.key().type(), inner.type());
+        return new Column(type, value -> {
             Map<Object, Object> entries = new LinkedHashMap<>();
-            ((Map<?, ?>) value).forEach((key, inner) -> entries.put(key, converted(inner, ofValue)));
+            ((Map<?, ?>) value).forEach((key, each) -> entries.put(key, ofValue.apply(each)));
             return entries;
-        };
+        });
     }
 
-    private static Object converted(Object value, UnaryOperator<Object> conversion) {
-        return value == null ? null : conversion.apply(value);
-    }
-
-    private Type newType(TableValueType shape) {
-        return switch (shape) {
-            case TableValueType.Scalar scalar -> scalar.type();
-            case TableValueType.AsJson json -> TableValueType.STRING.type();
-            case TableValueType.ListOf list -> Types.ListType.ofOptional(++addedCount, newType(list.element()));
-            case TableValueType.MapOf map -> {
-                int keyId = ++addedCount;
-                yield Types.MapType.ofOptional(keyId, ++addedCount, map.key().type(), newType(map.value()));
-            }
-            case TableValueType.Struct struct -> {
-                TableColumnNameResolver choice = new TableColumnNameResolver(List.of(), name -> false);
-                List<Types.NestedField> fields = new ArrayList<>();
-                for (TableValueType.Field field : struct.fields()) {
-                    fields.add(Types.NestedField.optional(
-                            ++addedCount,
-                            choice.nameOf(field),
-                            newType(field.shape()),
-                            TableColumnNameResolver.docFor(field)));
+    /** Returns the column's conversion for any value, also a null or flawed one. */
+    private UnaryOperator<Object> guarded(Column column, String path) {
+        UnaryOperator<Object> conversion = column.conversion();
+        return value -> {
+            Object kept = value;
+            while (kept instanceof FlawedValue flawed) {
+                if (flaws.size() < FLAWS_MAX) {
+                    flaws.add(flawed.reason() + ", in field '" + path + "'");
                 }
-                yield Types.StructType.of(fields);
+                kept = flawed.kept();
             }
+            return kept == null ? null : conversion.apply(kept);
         };
     }
 }

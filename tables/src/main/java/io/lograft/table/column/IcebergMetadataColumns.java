@@ -2,6 +2,8 @@ package io.lograft.table.column;
 
 import static org.apache.iceberg.types.Types.NestedField.optional;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +26,17 @@ public final class IcebergMetadataColumns {
     public static final String SCHEMA_ID = "_schema_id";
     public static final String ERROR = "_error";
     public static final String RAW = "_raw";
+
+    /** A table gets this column with its first decoded key. */
+    public static final String KEY_VALUE = "_key_value";
+
+    /** A table gets this column with its first Protobuf value. */
+    private static final String MESSAGE_TYPE = "_message_type";
+
+    private static final String OF_RECORD = " of the record)";
+
+    /** The type of a row's part that has only the name of the value's Protobuf message. */
+    public static final TableValueType.Struct MESSAGE = own(MESSAGE_TYPE, TableValueType.STRING, "(message" + OF_RECORD);
 
     public static final Schema SCHEMA = new Schema(
             optional(1, PARTITION, Types.IntegerType.get(), "The record's partition"),
@@ -55,8 +68,34 @@ public final class IcebergMetadataColumns {
 
     private IcebergMetadataColumns() {}
 
-    /** Returns true if this lower-case column name is reserved, so that no field of a record's value may use it. */
+    /** Returns the type of a row's part that has only the decoded key. */
+    public static TableValueType.Struct keyValue(TableValueType key) {
+        return own(KEY_VALUE, key, "(key" + OF_RECORD);
+    }
+
+    private static TableValueType.Struct own(String name, TableValueType shape, String identity) {
+        return new TableValueType.Struct(List.of(new TableValueType.Field(name, shape, identity, Set.of(), "")));
+    }
+
+    /** Returns true if the field is a metadata column that only some tables have. */
+    static boolean isOwn(TableValueType.Field field) {
+        return field.identity().endsWith(OF_RECORD);
+    }
+
+    /** Keeps top-level metadata columns and the fields of values apart, even if they have the same name. */
+    static boolean mayFill(TableValueType.Field field, TableColumnLink link) {
+        return isOwn(field)
+                ? link.aliases().contains(field.identity())
+                : !isInEveryTable(link.name()) && link.aliases().stream().noneMatch(alias -> alias.endsWith(OF_RECORD));
+    }
+
+    /** Returns true if no new column of a record's value may have this name. */
     static boolean isReserved(String name) {
-        return NAMES.contains(name) || MetadataColumns.isMetadataColumn(name);
+        return isInEveryTable(name) || name.equalsIgnoreCase(KEY_VALUE) || name.equalsIgnoreCase(MESSAGE_TYPE);
+    }
+
+    private static boolean isInEveryTable(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return NAMES.contains(lower) || MetadataColumns.isMetadataColumn(lower);
     }
 }

@@ -1,13 +1,15 @@
 package io.lograft.table.column;
 
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
 /**
  * The format-independent type of a record value that is decoded for an Iceberg table. Every value may be null. In Java,
  * a scalar has the class that Iceberg's generic records use, a struct is an array in field order, and lists and maps
- * are a {@code List} and a {@code Map}.
+ * are a {@code List} and a {@code Map}. A {@link FlawedValue} may stand in for any of them.
  */
 public sealed interface TableValueType {
     Scalar BOOLEAN = new Scalar(Types.BooleanType.get());
@@ -18,6 +20,8 @@ public sealed interface TableValueType {
     Scalar STRING = new Scalar(Types.StringType.get());
     Scalar BINARY = new Scalar(Types.BinaryType.get());
     Scalar INSTANT = new Scalar(Types.TimestampType.withZone());
+    Scalar LOCAL_TIMESTAMP = new Scalar(Types.TimestampType.withoutZone());
+    Scalar DATE = new Scalar(Types.DateType.get());
     TableValueType JSON = new AsJson();
 
     record Scalar(Type.PrimitiveType type) implements TableValueType {}
@@ -25,8 +29,28 @@ public sealed interface TableValueType {
     /** A recursive, empty or open-ended part. Its value is a String. */
     record AsJson() implements TableValueType {}
 
-    /** It has at least one field, because Parquet cannot write an empty group. */
-    record Struct(List<Field> fields) implements TableValueType {}
+    /**
+     * A date, time or decimal that a schema declares by a convention, such as Debezium's dates, which are ints. A new
+     * column gets the declared type. A column that has the plain type already keeps it.
+     *
+     * @param unit what a plain number counts, so that no column mixes two units; empty for other plain types
+     * @param toType converts the decoded value for a column of the declared type
+     * @param toPlain converts it for a column of the plain type
+     */
+    record Declared(
+            Scalar type, UnaryOperator<Object> toType, TableValueType plain, UnaryOperator<Object> toPlain, String unit)
+            implements TableValueType {}
+
+    /**
+     * It has at least one field, because Parquet cannot write an empty group.
+     *
+     * @param isUnion true if the fields are the branches of an Avro union, of which each value has one
+     */
+    record Struct(List<Field> fields, boolean isUnion) implements TableValueType {
+        public Struct(List<Field> fields) {
+            this(fields, false);
+        }
+    }
 
     record ListOf(TableValueType element) implements TableValueType {}
 
@@ -35,17 +59,27 @@ public sealed interface TableValueType {
     /**
      * A field of a struct.
      *
-     * @param message the Protobuf message that has the field; empty in the other formats
-     * @param number its number in that message
+     * @param identity identifies the field whatever its name is, as in {@code (field 1 of Order)}; may be empty
+     * @param aliases the field's former names
+     * @param branchName the name that the field's innermost type has as a branch of an Avro union; may be empty
      */
-    record Field(String name, TableValueType shape, String message, int number) {
+    record Field(String name, TableValueType shape, String identity, Set<String> aliases, String branchName) {
         public Field(String name, TableValueType shape) {
-            this(name, shape, "", 0);
+            this(name, shape, "", Set.of(), "");
+        }
+
+        /** Returns a field of a Protobuf message. */
+        public static Field numbered(String name, TableValueType shape, String message, int number) {
+            return new Field(name, shape, "(field " + number + " of " + message + ")", Set.of(), "");
         }
     }
 
-    /** Returns the top-level columns of a value: its fields, or a single column named {@code value}. */
-    static Struct asColumns(TableValueType shape) {
-        return shape instanceof Struct struct ? struct : new Struct(List.of(new Field("value", shape)));
+    /** Returns the type within all lists and maps. */
+    default TableValueType innermost() {
+        return switch (this) {
+            case ListOf list -> list.element().innermost();
+            case MapOf map -> map.value().innermost();
+            default -> this;
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.table.decode;
 
+import io.lograft.table.column.FlawedValue;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
@@ -30,7 +31,7 @@ final class AvroTableRowReader implements PayloadTableRowReader {
     private static final int LENGTH_BYTES_MAX = 5;
 
     private final AvroSchema schema;
-    private final IcebergStructLimiter budget = new IcebergStructLimiter();
+    private final IcebergStructLimiter budget;
     private final TableRowCellLimiter cells = new TableRowCellLimiter();
 
     /** The types that become JSON text, each parsed at its first use. */
@@ -38,18 +39,17 @@ final class AvroTableRowReader implements PayloadTableRowReader {
 
     private final boolean isBareBytes;
     private final AvroFieldDecoder root;
-    private final TableValueType.Struct columns;
     private BinaryDecoder decoder;
     private byte[] payload;
 
-    AvroTableRowReader(AvroSchema schema) {
+    AvroTableRowReader(AvroSchema schema, IcebergStructLimiter budget) {
         this.schema = schema;
+        this.budget = budget;
         Schema type = new Schema.Parser(NameValidator.NO_VALIDATION)
                 .setValidateDefaults(false)
                 .parse(schema.textIn("resolved"));
         isBareBytes = type.getType() == Schema.Type.BYTES;
         root = compile(type);
-        columns = TableValueType.asColumns(root.shape());
     }
 
     @Override
@@ -66,46 +66,62 @@ final class AvroTableRowReader implements PayloadTableRowReader {
                 .put(envelope.payload().slice())
                 .array();
         decoder = DecoderFactory.get().binaryDecoder(payload, decoder);
-        return DecodedTableRow.of(columns, root.reading().from(decoder));
+        return new DecodedTableRow(root.shape(), root.reading().from(decoder));
     }
 
     private AvroFieldDecoder compile(Schema type) {
         return switch (type.getType()) {
-            case RECORD -> budget.compile(type, type.getFields().size(), () -> record(type), () -> json(type));
+            case RECORD ->
+                AvroToIcebergTypeMapper.named(
+                        type, budget.compile(type, type.getFields().size(), () -> record(type), () -> json(type)));
             case UNION -> union(type);
-            case ARRAY -> budget.compile(type, 1, () -> array(compile(type.getElementType())), () -> json(type));
-            case MAP -> budget.compile(type, 1, () -> map(compile(type.getValueType())), () -> json(type));
+            case ARRAY -> budget.compile(type, 1, () -> array(element(type.getElementType())), () -> json(type));
+            case MAP -> budget.compile(type, 1, () -> map(element(type.getValueType())), () -> json(type));
             case NULL -> new AvroFieldDecoder(TableValueType.STRING, in -> null);
             default -> AvroToIcebergTypeMapper.of(type);
         };
+    }
+
+    private AvroFieldDecoder element(Schema type) {
+        return budget.element(() -> compile(type));
     }
 
     private AvroFieldDecoder record(Schema type) {
         List<TableValueType.Field> fields = new ArrayList<>();
         List<AvroFieldDecoder> parts = new ArrayList<>();
         for (Schema.Field field : type.getFields()) {
-            parts.add(compile(field.schema()));
-            fields.add(new TableValueType.Field(field.name(), parts.getLast().shape()));
+            parts.add(budget.field(field.name(), () -> compile(field.schema())));
+            fields.add(new TableValueType.Field(
+                    field.name(), parts.getLast().shape(), "", field.aliases(), branchName(field.schema())));
         }
         return new AvroFieldDecoder(new TableValueType.Struct(fields), in -> {
             cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             for (int index = 0; index < values.length; index++) {
-                try {
-                    values[index] = parts.get(index).reading().from(in);
-                } catch (PayloadDecodeException misfit) {
-                    throw misfit.within(fields.get(index).name());
-                }
+                values[index] = parts.get(index).reading().from(in);
             }
             return values;
         });
     }
 
-    private AvroFieldDecoder union(Schema type) {
-        List<Schema> all = type.getTypes();
-        List<Schema> branches = all.stream()
+    private static String branchName(Schema type) {
+        return switch (type.getType()) {
+            case ARRAY -> branchName(type.getElementType());
+            case MAP -> branchName(type.getValueType());
+            case UNION -> branchesOf(type).size() == 1 ? branchName(branchesOf(type).getFirst()) : "";
+            default -> type.getName();
+        };
+    }
+
+    private static List<Schema> branchesOf(Schema union) {
+        return union.getTypes().stream()
                 .filter(branch -> branch.getType() != Schema.Type.NULL)
                 .toList();
+    }
+
+    private AvroFieldDecoder union(Schema type) {
+        List<Schema> all = type.getTypes();
+        List<Schema> branches = branchesOf(type);
         if (branches.size() != 1) {
             return budget.compile(type, branches.size(), () -> choice(all, branches), () -> json(type));
         }
@@ -123,13 +139,12 @@ final class AvroTableRowReader implements PayloadTableRowReader {
                             .filter(other -> other.getName().equals(branch.getName()))
                             .count()
                     > 1;
-            parts.add(compile(branch));
-            fields.add(new TableValueType.Field(
-                    isAmbiguous ? branch.getFullName().replace('.', '_') : branch.getName(),
-                    parts.getLast().shape()));
+            String name = isAmbiguous ? branch.getFullName().replace('.', '_') : branch.getName();
+            parts.add(budget.field(name, () -> compile(branch)));
+            fields.add(new TableValueType.Field(name, parts.getLast().shape()));
         }
         int[] slots = all.stream().mapToInt(branches::indexOf).toArray();
-        return new AvroFieldDecoder(new TableValueType.Struct(fields), in -> {
+        return new AvroFieldDecoder(new TableValueType.Struct(fields, true), in -> {
             int slot = slots[in.readIndex()];
             if (slot < 0) {
                 return null;
@@ -170,7 +185,11 @@ final class AvroTableRowReader implements PayloadTableRowReader {
             GenericDatumReader.skip(type, in);
             int to = payload.length - in.inputStream().available();
             SchemaEnvelope part = new SchemaEnvelope(0, null, null, ByteBuffer.wrap(payload, from, to - from));
-            return printer(type).render(part, JSON_CHARS_MAX).json();
+            try {
+                return printer(type).render(part, JSON_CHARS_MAX).json();
+            } catch (PayloadDecodeException unprintable) {
+                return FlawedValue.lost(unprintable.getMessage());
+            }
         });
     }
 

@@ -1,30 +1,23 @@
 package io.lograft.table.decode;
 
-import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.table.column.TableValueType;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.time.LocalDate;
-import java.time.LocalTime;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.iceberg.types.Types;
 
 /**
- * Maps Avro's primitive and logical types to Iceberg column types. A UUID becomes text, and so does a time of day,
- * because Spark cannot read a table with a time column. A timestamp in nanoseconds stays a number, because a timestamp
- * column would drop digits.
+ * Maps Avro's primitive and logical types to Iceberg column types. A UUID becomes text, and so does a time of day. A
+ * timestamp in nanoseconds stays a number, because a timestamp column would drop digits.
  */
 final class AvroToIcebergTypeMapper {
-    private static final int DIGITS_MAX = 38;
     private static final int UUID_BYTES = 16;
 
     private AvroToIcebergTypeMapper() {}
@@ -36,58 +29,60 @@ final class AvroToIcebergTypeMapper {
             case BOOLEAN -> new AvroFieldDecoder(TableValueType.BOOLEAN, BinaryDecoder::readBoolean);
             case FLOAT -> new AvroFieldDecoder(TableValueType.FLOAT, BinaryDecoder::readFloat);
             case DOUBLE -> new AvroFieldDecoder(TableValueType.DOUBLE, BinaryDecoder::readDouble);
-            case STRING -> new AvroFieldDecoder(TableValueType.STRING, BinaryDecoder::readString);
+            case STRING -> named(type, new AvroFieldDecoder(TableValueType.STRING, BinaryDecoder::readString));
             case ENUM -> {
                 List<String> symbols = type.getEnumSymbols();
                 yield new AvroFieldDecoder(TableValueType.STRING, in -> symbols.get(in.readEnum()));
             }
-            case INT -> ofInt(logical);
-            case LONG -> ofLong(logical);
+            case INT -> ofInt(type, logical);
+            case LONG -> ofLong(type, logical);
             case BYTES, FIXED -> ofBytes(type, logical);
             default -> throw new IllegalArgumentException(type.getType() + " is no scalar");
         };
     }
 
-    private static AvroFieldDecoder ofInt(String logical) {
+    /** Gives the decoder the type that Kafka Connect declares by a name, if there is one. */
+    static AvroFieldDecoder named(Schema type, AvroFieldDecoder plain) {
+        String name = Objects.requireNonNullElse(type.getProp("connect.name"), type.getFullName());
+        return new AvroFieldDecoder(DeclaredColumnTypes.named(name, plain.shape()), plain.reading());
+    }
+
+    private static AvroFieldDecoder ofInt(Schema type, String logical) {
         return switch (logical) {
-            case "date" ->
-                new AvroFieldDecoder(
-                        new TableValueType.Scalar(Types.DateType.get()), in -> LocalDate.ofEpochDay(in.readInt()));
-            case "time-millis" -> new AvroFieldDecoder(TableValueType.STRING, in -> timeOfDay(in.readInt(), 1_000_000));
-            default -> new AvroFieldDecoder(TableValueType.INT, BinaryDecoder::readInt);
+            case "date" -> counted(TableValueType.DATE, ColumnConversions::date);
+            case "time-millis" -> counted(TableValueType.STRING, count -> ColumnConversions.timeOfDay(count, 1_000_000));
+            default -> named(type, new AvroFieldDecoder(TableValueType.INT, BinaryDecoder::readInt));
         };
     }
 
-    private static AvroFieldDecoder ofLong(String logical) {
+    private static AvroFieldDecoder ofLong(Schema type, String logical) {
         long microsEach = logical.endsWith("millis") ? 1_000 : 1;
         return switch (logical) {
-            case "time-micros" -> new AvroFieldDecoder(TableValueType.STRING, in -> timeOfDay(in.readLong(), 1_000));
+            case "time-micros" -> counted(TableValueType.STRING, count -> ColumnConversions.timeOfDay(count, 1_000));
             case "timestamp-millis", "timestamp-micros" ->
-                new AvroFieldDecoder(
-                        TableValueType.INSTANT, in -> IcebergTimestamps.instant(in.readLong(), microsEach));
+                counted(TableValueType.INSTANT, count -> IcebergTimestamps.instant(count, microsEach));
             case "local-timestamp-millis", "local-timestamp-micros" ->
-                new AvroFieldDecoder(
-                        new TableValueType.Scalar(Types.TimestampType.withoutZone()),
-                        in -> IcebergTimestamps.instant(in.readLong(), microsEach)
-                                .toLocalDateTime());
-            default -> new AvroFieldDecoder(TableValueType.LONG, BinaryDecoder::readLong);
+                counted(
+                        TableValueType.LOCAL_TIMESTAMP,
+                        count -> IcebergTimestamps.instant(count, microsEach).toLocalDateTime());
+            default -> named(type, new AvroFieldDecoder(TableValueType.LONG, BinaryDecoder::readLong));
         };
     }
 
-    private static String timeOfDay(long count, long nanosEach) {
-        return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(Math.multiplyExact(count, nanosEach)));
+    /** Avro encodes ints and longs alike. */
+    private static AvroFieldDecoder counted(TableValueType type, Function<Long, Object> conversion) {
+        return new AvroFieldDecoder(type, in -> ColumnConversions.orFlawed(in.readLong(), conversion));
     }
 
     private static AvroFieldDecoder ofBytes(Schema type, String logical) {
-        OptionalInt scale = decimalScale(type);
-        if (scale.isPresent()) {
-            // Kafka Connect declares 64 digits, or none, if it does not know them.
-            int digits = type.getObjectProp("precision") instanceof Integer declared
-                            && declared >= Math.max(1, scale.getAsInt())
-                    ? Math.min(declared, DIGITS_MAX)
-                    : DIGITS_MAX;
-            Types.DecimalType decimal = Types.DecimalType.of(digits, scale.getAsInt());
-            return new AvroFieldDecoder(new TableValueType.Scalar(decimal), in -> decimal(bytes(type, in), decimal));
+        Optional<Types.DecimalType> declared =
+                DeclaredColumnTypes.decimalType(type.getObjectProp("precision"), scaleOf(type));
+        if (declared.isPresent()) {
+            Types.DecimalType decimal = declared.get();
+            Function<byte[], Object> conversion =
+                    bytes -> ColumnConversions.decimal(ColumnConversions.number(bytes, decimal.scale()), decimal);
+            return new AvroFieldDecoder(
+                    new TableValueType.Scalar(decimal), in -> ColumnConversions.orFlawed(bytes(type, in), conversion));
         }
         if (logical.equals("uuid") && type.getType() == Schema.Type.FIXED && type.getFixedSize() == UUID_BYTES) {
             return new AvroFieldDecoder(TableValueType.STRING, in -> {
@@ -98,32 +93,15 @@ final class AvroToIcebergTypeMapper {
         return new AvroFieldDecoder(TableValueType.BINARY, in -> ByteBuffer.wrap(bytes(type, in)));
     }
 
-    /**
-     * Returns the scale of an Avro decimal type. Returns empty for other types, and for a scale that no Iceberg column
-     * supports.
-     */
-    private static OptionalInt decimalScale(Schema type) {
-        Object scale = null;
+    /** Returns the declared scale of a decimal, and null for other types. */
+    private static Object scaleOf(Schema type) {
         if ("decimal".equals(type.getProp("logicalType"))) {
-            scale = Objects.requireNonNullElse(type.getObjectProp("scale"), 0);
-        } else if ("org.apache.kafka.connect.data.Decimal".equals(type.getProp("connect.name"))
-                && type.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters) {
-            scale = parameters.get("scale");
+            return Objects.requireNonNullElse(type.getObjectProp("scale"), 0);
         }
-        String digits = String.valueOf(scale);
-        return digits.matches("[0-9]{1,2}") && Integer.parseInt(digits) <= DIGITS_MAX
-                ? OptionalInt.of(Integer.parseInt(digits))
-                : OptionalInt.empty();
-    }
-
-    private static BigDecimal decimal(byte[] bytes, Types.DecimalType type) throws PayloadDecodeException {
-        BigInteger unscaled = new BigInteger(bytes);
-        BigDecimal value = new BigDecimal(unscaled, type.scale());
-        // Counting the digits of a huge number would take long.
-        if (unscaled.bitLength() > 2 * Long.SIZE || value.precision() > type.precision()) {
-            throw new PayloadDecodeException("a decimal has more than " + type.precision() + " digits");
-        }
-        return value;
+        return DeclaredColumnTypes.CONNECT_DECIMAL.equals(type.getProp("connect.name"))
+                        && type.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters
+                ? parameters.get("scale")
+                : null;
     }
 
     private static byte[] bytes(Schema type, BinaryDecoder in) throws IOException {

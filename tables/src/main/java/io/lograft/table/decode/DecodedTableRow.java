@@ -3,19 +3,14 @@ package io.lograft.table.decode;
 import io.lograft.table.column.TableValueType;
 
 /**
- * A record value decoded into the fields of an Iceberg row. Values of the same schema and type share one instance of
- * {@code columns}.
+ * A record's key or value, decoded for an Iceberg row. Those of the same schema and type share one instance of {@code
+ * shape}.
+ *
+ * @param value has the form that the shape describes
+ * @param messageType the full name of a Protobuf message; null in the other formats
  */
-@SuppressWarnings("ArrayRecordComponent") // One is made for each record, and none is compared.
-public record DecodedTableRow(TableValueType.Struct columns, Object[] fields) {
-    /**
-     * Wraps a decoded value of the type that these columns were derived from. It is null if a top-level union chose
-     * null.
-     */
-    static DecodedTableRow of(TableValueType.Struct columns, Object value) {
-        if (value == null) {
-            return new DecodedTableRow(columns, new Object[columns.fields().size()]);
-        }
-        return new DecodedTableRow(columns, value instanceof Object[] fields ? fields : new Object[] {value});
+public record DecodedTableRow(TableValueType shape, Object value, String messageType) {
+    DecodedTableRow(TableValueType shape, Object value) {
+        this(shape, value, null);
     }
 }

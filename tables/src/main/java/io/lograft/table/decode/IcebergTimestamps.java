@@ -1,6 +1,6 @@
 package io.lograft.table.decode;
 
-import io.lograft.broker.schema.format.PayloadDecodeException;
+import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import org.apache.iceberg.util.DateTimeUtil;
 
@@ -18,10 +18,10 @@ public final class IcebergTimestamps {
         return count <= MICROS_MAX / microsEach && count >= -MICROS_MAX / microsEach;
     }
 
-    /** The time that lies so many units after 1970. */
-    static OffsetDateTime instant(long count, long microsEach) throws PayloadDecodeException {
+    /** Returns the time that lies so many units after 1970, or throws a DateTimeException. */
+    static OffsetDateTime instant(long count, long microsEach) {
         if (!fits(count, microsEach)) {
-            throw new PayloadDecodeException("the timestamp " + count + " is out of range");
+            throw new DateTimeException("the timestamp " + count + " is out of range");
         }
         return DateTimeUtil.timestamptzFromMicros(count * microsEach);
     }

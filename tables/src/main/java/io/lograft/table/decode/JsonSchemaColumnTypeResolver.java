@@ -1,5 +1,8 @@
 package io.lograft.table.decode;
 
+import java.util.LinkedHashSet;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
@@ -26,10 +29,53 @@ final class JsonSchemaColumnTypeResolver {
     private boolean hasPatterns;
     private int visits;
 
+    /** The keywords that may declare a date, a time or a decimal. */
+    private final ObjectNode annotations = JsonNodeFactory.instance.objectNode();
+
+    private List<JsonNode> choices = List.of();
+    private boolean isMerged;
+
     JsonSchemaColumnTypeResolver(JsonNode document, JsonNode schema) {
+        this(document, schema, 0);
+    }
+
+    private JsonSchemaColumnTypeResolver(JsonNode document, JsonNode schema, int earlierVisits) {
         this.document = document;
         this.identity = schema;
+        this.visits = earlierVisits;
         add(schema);
+        boolean isUndecided = type().isEmpty() ? types.isEmpty() : type().equals("object");
+        if (!choices.isEmpty() && isUndecided && properties.isEmpty() && !otherProperties().isObject()) {
+            mergeChoices();
+        }
+    }
+
+    /** Gives a choice of objects the properties of all of them, and a choice of scalars of one type that type. */
+    private void mergeChoices() {
+        List<JsonSchemaColumnTypeResolver> all = new ArrayList<>();
+        for (JsonNode choice : choices) {
+            all.add(new JsonSchemaColumnTypeResolver(document, choice, visits));
+            visits = all.getLast().visits;
+        }
+        Set<String> common = new HashSet<>();
+        all.forEach(choice -> common.add(choice.type()));
+        if (visits > VISITS_MAX || common.contains("") || common.contains("array")) {
+            return;
+        }
+        isMerged = true;
+        types.addAll(common);
+        otherProperties = MissingNode.getInstance();
+        if (all.stream().allMatch(choice -> choice.annotations.equals(all.getFirst().annotations))) {
+            annotations.setAll(all.getFirst().annotations);
+        }
+        Map<String, Set<JsonNode>> byName = new LinkedHashMap<>();
+        all.forEach(choice -> choice.properties.forEach((name, property) ->
+                byName.computeIfAbsent(name, first -> new LinkedHashSet<>()).add(property)));
+        byName.forEach((name, variants) -> {
+            ObjectNode choice = JsonNodeFactory.instance.objectNode();
+            choice.putArray("anyOf").addAll(variants);
+            properties.put(name, choice);
+        });
     }
 
     private void add(JsonNode schema) {
@@ -37,6 +83,11 @@ final class JsonSchemaColumnTypeResolver {
             return;
         }
         addTypes(schema);
+        for (String keyword : List.of("format", "title", "connect.type", "connect.parameters")) {
+            if (schema.has(keyword)) {
+                annotations.set(keyword, schema.get(keyword));
+            }
+        }
         if (schema.has("properties") || schema.has("items") || schema.has("additionalProperties")) {
             identity = schema;
         }
@@ -69,7 +120,7 @@ final class JsonSchemaColumnTypeResolver {
 
     /**
      * Resolves a choice between null and one type, which is how serializers write an optional field. Other choices are
-     * ignored.
+     * kept for {@link #mergeChoices}.
      */
     private void addAlternatives(JsonNode alternatives) {
         List<JsonNode> others = new ArrayList<>();
@@ -80,6 +131,9 @@ final class JsonSchemaColumnTypeResolver {
         }
         if (others.size() == 1) {
             add(others.getFirst());
+        } else if (!others.isEmpty()) {
+            choices = others;
+            identity = properties.isEmpty() && items.isMissingNode() && !otherProperties.isObject() ? alternatives : identity;
         }
     }
 
@@ -97,6 +151,15 @@ final class JsonSchemaColumnTypeResolver {
     /** Returns the node that defines the object or array, which is the same through every reference to it. */
     JsonNode identity() {
         return identity;
+    }
+
+    /** Returns true if the type is that of a choice's alternatives. */
+    boolean isMerged() {
+        return isMerged;
+    }
+
+    JsonNode annotations() {
+        return annotations;
     }
 
     Map<String, JsonNode> properties() {

@@ -1,5 +1,10 @@
 package io.lograft.table.decode;
 
+import java.util.function.UnaryOperator;
+import java.util.Optional;
+import org.apache.iceberg.types.Types;
+import java.math.BigDecimal;
+import io.lograft.table.column.FlawedValue;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -9,7 +14,6 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
-import io.lograft.broker.schema.format.json.JsonSchema;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import java.io.IOException;
@@ -23,7 +27,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Decodes JSON payloads into Iceberg column values, using a JSON Schema. It validates only the types. Undeclared
+ * Decodes JSON payloads into Iceberg column values, using a JSON Schema. A value of another type is flawed. Undeclared
  * properties go to the object's field {@code _other}, so that none is lost.
  */
 final class JsonTableRowReader implements PayloadTableRowReader {
@@ -32,6 +36,9 @@ final class JsonTableRowReader implements PayloadTableRowReader {
 
     /** Below this, a double has every whole number. */
     private static final double EXACT_MAX = 0x1p53;
+
+    /** A double keeps all digits of a number that has no more characters and no exponent. */
+    private static final int EXACT_CHARS = 15;
 
     /** Begins at the value's first token, which is not null, and ends at its last. */
     private interface Reading {
@@ -47,15 +54,15 @@ final class JsonTableRowReader implements PayloadTableRowReader {
     private static final Part AS_TEXT = new Part(TableValueType.JSON, JsonTableRowReader::text);
 
     private final JsonNode document;
-    private final IcebergStructLimiter budget = new IcebergStructLimiter();
+    private final IcebergStructLimiter budget;
     private final TableRowCellLimiter cells = new TableRowCellLimiter();
     private final Part root;
-    private final TableValueType.Struct columns;
 
-    JsonTableRowReader(JsonSchema schema) {
-        document = schema.joined();
+    /** Compiles a schema in which each {@code $ref} is a local pointer. */
+    JsonTableRowReader(JsonNode document, IcebergStructLimiter budget) {
+        this.document = document;
+        this.budget = budget;
         root = compile(document);
-        columns = TableValueType.asColumns(root.shape());
     }
 
     @Override
@@ -71,7 +78,7 @@ final class JsonTableRowReader implements PayloadTableRowReader {
             if (in.nextToken() != null) {
                 throw new PayloadDecodeException("more follows after its JSON value");
             }
-            return DecodedTableRow.of(columns, value);
+            return new DecodedTableRow(root.shape(), value);
         } catch (JsonProcessingException malformed) {
             throw new PayloadDecodeException(
                     "it is not valid JSON: " + PayloadDecodeException.shortened(malformed.getOriginalMessage()));
@@ -80,30 +87,73 @@ final class JsonTableRowReader implements PayloadTableRowReader {
 
     private Part compile(JsonNode schema) {
         JsonSchemaColumnTypeResolver outline = new JsonSchemaColumnTypeResolver(document, schema);
+        if (outline.isMerged() && budget.isJsonInTable()) {
+            return AS_TEXT;
+        }
+        JsonNode annotations = outline.annotations();
+        // Kafka Connect's converter has the name of a type as the title.
+        String title = annotations.path("title").asText();
+        if (title.equals(DeclaredColumnTypes.CONNECT_DECIMAL) && outline.type().equals("number")) {
+            return decimal(annotations.path("connect.parameters"));
+        }
+        Part plain = plain(outline);
+        if (plain.shape().equals(TableValueType.STRING)
+                && annotations.path("connect.type").asText().equals("bytes")) {
+            return new Part(DeclaredColumnTypes.base64(), plain.reading());
+        }
+        String name = title.matches("(io\\.debezium|org\\.apache\\.kafka)\\..*")
+                ? title
+                : annotations.path("format").textValue();
+        return new Part(DeclaredColumnTypes.named(name, plain.shape()), plain.reading());
+    }
+
+    private Part plain(JsonSchemaColumnTypeResolver outline) {
         return switch (outline.type()) {
             case "string" ->
                 new Part(
                         TableValueType.STRING,
-                        in -> at(in, in.hasToken(JsonToken.VALUE_STRING), "a string")
-                                .getText());
+                        in -> in.hasToken(JsonToken.VALUE_STRING) ? in.getText() : misfit(in, "a string"));
             case "boolean" ->
                 new Part(
                         TableValueType.BOOLEAN,
-                        in -> at(in, in.currentToken().isBoolean(), "a boolean").getBooleanValue());
-            case "number" ->
-                new Part(
-                        TableValueType.DOUBLE,
-                        in -> at(in, in.currentToken().isNumeric(), "a number").getDoubleValue());
+                        in -> in.currentToken().isBoolean() ? in.getBooleanValue() : misfit(in, "a boolean"));
+            case "number" -> new Part(TableValueType.DOUBLE, JsonTableRowReader::real);
             case "integer" -> new Part(TableValueType.LONG, JsonTableRowReader::whole);
-            case "array" -> budget.compile(outline.identity(), 1, () -> array(compile(outline.items())), () -> AS_TEXT);
+            case "array" -> budget.compile(outline.identity(), 1, () -> array(element(outline.items())), () -> AS_TEXT);
             case "object" ->
                 outline.properties().isEmpty() && outline.otherProperties().isObject()
                         ? budget.compile(
-                                outline.identity(), 1, () -> map(compile(outline.otherProperties())), () -> AS_TEXT)
+                                outline.identity(), 1, () -> map(element(outline.otherProperties())), () -> AS_TEXT)
                         : budget.compile(
                                 outline.identity(), outline.properties().size(), () -> object(outline), () -> AS_TEXT);
             default -> AS_TEXT;
         };
+    }
+
+    private Part element(JsonNode schema) {
+        return budget.element(() -> compile(schema));
+    }
+
+    /** Kafka Connect writes a decimal as a number, or its unscaled value in Base64. */
+    private static Part decimal(JsonNode parameters) {
+        int scale = parameters.path("scale").asInt();
+        Optional<Types.DecimalType> declared = DeclaredColumnTypes.decimalType(
+                parameters.path("connect.decimal.precision").asText(), scale);
+        Types.DecimalType type = declared.orElse(DeclaredColumnTypes.ANY_DECIMAL);
+        UnaryOperator<Object> toType = value ->
+                ColumnConversions.orFlawed((BigDecimal) value, number -> ColumnConversions.decimal(number, type));
+        UnaryOperator<Object> toDouble =
+                value -> ColumnConversions.orFlawed((BigDecimal) value, ColumnConversions::real);
+        return new Part(
+                new TableValueType.Declared(
+                        new TableValueType.Scalar(type), toType, TableValueType.DOUBLE, toDouble, ""),
+                in -> switch (in.currentToken()) {
+                    case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> ColumnConversions.orFlawed(in.getText(), BigDecimal::new);
+                    case VALUE_STRING ->
+                        ColumnConversions.orFlawed(
+                                in.getText(), text -> ColumnConversions.number(DeclaredColumnTypes.bytesOf(text), scale));
+                    default -> misfit(in, "a decimal");
+                });
     }
 
     private Part object(JsonSchemaColumnTypeResolver outline) {
@@ -112,7 +162,7 @@ final class JsonTableRowReader implements PayloadTableRowReader {
         Map<String, Integer> indexes = new HashMap<>();
         outline.properties().forEach((name, schema) -> {
             indexes.put(name, parts.size());
-            parts.add(compile(schema));
+            parts.add(budget.field(name, () -> compile(schema)));
             fields.add(new TableValueType.Field(name, parts.getLast().shape()));
         });
         boolean isOpen = outline.otherProperties().asBoolean(true);
@@ -120,50 +170,46 @@ final class JsonTableRowReader implements PayloadTableRowReader {
             fields.add(new TableValueType.Field(OTHER, TableValueType.JSON));
         }
         return new Part(new TableValueType.Struct(fields), in -> {
-            at(in, in.isExpectedStartObjectToken(), "an object");
+            if (!in.isExpectedStartObjectToken()) {
+                return misfit(in, "an object");
+            }
             cells.take(fields.size());
             Object[] values = new Object[fields.size()];
             StringJoiner others = null;
+            String forbidden = null;
             for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
                 Integer index = indexes.get(name);
+                in.nextToken();
                 if (index != null) {
-                    values[index] = member(in, name, parts.get(index));
+                    values[index] = parts.get(index).read(in);
                 } else if (isOpen) {
                     others = others == null ? new StringJoiner(",", "{", "}") : others;
-                    others.add(otherMember(in, name));
+                    others.add("\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + text(in));
                 } else {
-                    throw new PayloadDecodeException(
-                            "the schema allows no property '" + PayloadDecodeException.shortened(name) + "'");
+                    forbidden = name;
+                    in.skipChildren();
                 }
             }
             if (others != null) {
                 values[parts.size()] = others.toString();
             }
-            return values;
+            return forbidden == null
+                    ? values
+                    : new FlawedValue(
+                            values, "the schema allows no property '" + PayloadDecodeException.shortened(forbidden) + "'");
         });
-    }
-
-    private static Object member(JsonParser in, String name, Part part) throws IOException {
-        in.nextToken();
-        try {
-            return part.read(in);
-        } catch (PayloadDecodeException misfit) {
-            throw misfit.within(PayloadDecodeException.shortened(name));
-        }
-    }
-
-    private static String otherMember(JsonParser in, String name) throws IOException {
-        in.nextToken();
-        return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + text(in);
     }
 
     private Part map(Part value) {
         return new Part(new TableValueType.MapOf(TableValueType.STRING, value.shape()), in -> {
-            at(in, in.isExpectedStartObjectToken(), "an object");
+            if (!in.isExpectedStartObjectToken()) {
+                return misfit(in, "an object");
+            }
             Map<String, Object> entries = new LinkedHashMap<>();
             for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
                 cells.take(1);
-                entries.put(name, member(in, name, value));
+                in.nextToken();
+                entries.put(name, value.read(in));
             }
             return entries;
         });
@@ -171,7 +217,9 @@ final class JsonTableRowReader implements PayloadTableRowReader {
 
     private Part array(Part element) {
         return new Part(new TableValueType.ListOf(element.shape()), in -> {
-            at(in, in.isExpectedStartArrayToken(), "an array");
+            if (!in.isExpectedStartArrayToken()) {
+                return misfit(in, "an array");
+            }
             List<Object> elements = new ArrayList<>();
             while (in.nextToken() != JsonToken.END_ARRAY) {
                 cells.take(1);
@@ -181,17 +229,28 @@ final class JsonTableRowReader implements PayloadTableRowReader {
         });
     }
 
+    private static Object real(JsonParser in) throws IOException {
+        if (!in.currentToken().isNumeric()) {
+            // Kafka Connect writes these as text, because JSON has no such numbers.
+            return in.getText().matches("NaN|-?Infinity") ? Double.valueOf(in.getText()) : misfit(in, "a number");
+        }
+        String text = in.getText();
+        return text.length() <= EXACT_CHARS && text.indexOf('e') < 0 && text.indexOf('E') < 0
+                ? in.getDoubleValue()
+                : ColumnConversions.orFlawed(text, digits -> ColumnConversions.real(new BigDecimal(digits)));
+    }
+
     /** JSON Schema counts 1.0 among the integers. */
     private static Object whole(JsonParser in) throws IOException {
-        at(in, in.currentToken().isNumeric(), "an integer");
+        if (!in.currentToken().isNumeric()) {
+            return misfit(in, "an integer");
+        }
         boolean fits = in.hasToken(JsonToken.VALUE_NUMBER_INT)
                 ? in.getNumberType() != JsonParser.NumberType.BIG_INTEGER
                 : in.getDoubleValue() % 1 == 0 && Math.abs(in.getDoubleValue()) < EXACT_MAX;
-        if (!fits) {
-            throw new PayloadDecodeException(
-                    PayloadDecodeException.shortened(in.getText()) + " is no integer of 64 bits");
-        }
-        return in.getLongValue();
+        return fits
+                ? in.getLongValue()
+                : FlawedValue.lost(PayloadDecodeException.shortened(in.getText()) + " is no integer of 64 bits");
     }
 
     /** Numbers keep their digits. */
@@ -212,11 +271,10 @@ final class JsonTableRowReader implements PayloadTableRowReader {
         return text.toString();
     }
 
-    private static JsonParser at(JsonParser in, boolean isExpected, String expected) throws PayloadDecodeException {
-        if (!isExpected) {
-            String found = in.currentToken().name().replaceAll("VALUE_|START_|_INT|_FLOAT", "");
-            throw new PayloadDecodeException("expected " + expected + ", but found " + found.toLowerCase(Locale.ROOT));
-        }
-        return in;
+    /** Skips a value of an unexpected type. */
+    private static FlawedValue misfit(JsonParser in, String expected) throws IOException {
+        String found = in.currentToken().name().replaceAll("VALUE_|START_|_INT|_FLOAT", "");
+        in.skipChildren();
+        return FlawedValue.lost("expected " + expected + ", but found " + found.toLowerCase(Locale.ROOT));
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.table.decode;
 
+import io.lograft.broker.schema.format.PayloadDecodeException;
+import java.util.function.Supplier;
+import io.lograft.table.column.FlawedValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -33,27 +36,36 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
 
     private record Part(TableValueType shape, Conversion conversion) {}
 
-    private record Root(TableValueType.Struct columns, Conversion conversion) {}
-
     private final ProtobufSchema schema;
+    private final Supplier<IcebergStructLimiter> budgets;
+    private final ProtobufFieldParameters parameters;
     private final TableRowCellLimiter cells = new TableRowCellLimiter();
 
     /** Each record says which message of the schema it is. */
-    private final Map<Descriptor, Root> roots = new HashMap<>();
+    private final Map<Descriptor, Part> roots = new HashMap<>();
 
-    ProtobufTableRowReader(ProtobufSchema schema) {
+    ProtobufTableRowReader(ProtobufSchema schema, Supplier<IcebergStructLimiter> budgets) throws IOException {
         this.schema = schema;
+        this.budgets = budgets;
+        this.parameters = new ProtobufFieldParameters(schema);
     }
 
     @Override
     public DecodedTableRow read(SchemaEnvelope envelope) throws IOException {
         cells.beginRecord();
-        Message message = schema.messageOf(envelope);
-        Root root = roots.computeIfAbsent(message.getDescriptorForType(), type -> {
-            Part part = message(type, new IcebergStructLimiter());
-            return new Root(TableValueType.asColumns(part.shape()), part.conversion());
-        });
-        return DecodedTableRow.of(root.columns(), root.conversion().of(message));
+        Message message;
+        String unknown = null;
+        try {
+            message = schema.messageOf(envelope);
+        } catch (PayloadDecodeException misfit) {
+            message = schema.messageWithUnknownFields(envelope);
+            unknown = misfit.getMessage();
+        }
+        Descriptor type = message.getDescriptorForType();
+        Part root = roots.computeIfAbsent(type, first -> message(type, budgets.get()));
+        Object value = root.conversion().of(message);
+        return new DecodedTableRow(
+                root.shape(), unknown == null ? value : new FlawedValue(value, unknown), type.getFullName());
     }
 
     private Part message(Descriptor type, IcebergStructLimiter budget) {
@@ -77,25 +89,30 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
     private static Part timestamp(Descriptor type) {
         FieldDescriptor seconds = type.findFieldByNumber(1);
         FieldDescriptor nanos = type.findFieldByNumber(2);
-        return new Part(TableValueType.INSTANT, value -> {
-            Message time = (Message) value;
-            return IcebergTimestamps.instant((Long) time.getField(seconds), MICROS_PER_SECOND)
-                    .plusNanos((Integer) time.getField(nanos) / 1_000 * 1_000L);
-        });
+        return new Part(
+                TableValueType.INSTANT,
+                value -> ColumnConversions.orFlawed(
+                        (Message) value,
+                        time -> IcebergTimestamps.instant((Long) time.getField(seconds), MICROS_PER_SECOND)
+                                .plusNanos((Integer) time.getField(nanos) / 1_000 * 1_000L)));
     }
 
     private Part json() {
-        return new Part(
-                TableValueType.JSON,
-                value -> schema.render((Message) value, JSON_CHARS_MAX).json());
+        return new Part(TableValueType.JSON, value -> {
+            try {
+                return schema.render((Message) value, JSON_CHARS_MAX).json();
+            } catch (PayloadDecodeException unprintable) {
+                return FlawedValue.lost(unprintable.getMessage());
+            }
+        });
     }
 
     private Part struct(Descriptor type, IcebergStructLimiter budget) {
         List<TableValueType.Field> fields = new ArrayList<>();
         List<Part> parts = new ArrayList<>();
         for (FieldDescriptor field : type.getFields()) {
-            parts.add(field(field, budget));
-            fields.add(new TableValueType.Field(
+            parts.add(budget.field(field.getName(), () -> field(field, budget)));
+            fields.add(TableValueType.Field.numbered(
                     field.getName(), parts.getLast().shape(), type.getFullName(), field.getNumber()));
         }
         return new Part(new TableValueType.Struct(fields), message -> {
@@ -113,7 +130,7 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
         if (field.isMapField()) {
             return map(field, budget);
         }
-        Part one = single(field, budget);
+        Part one = field.isRepeated() ? budget.element(() -> declared(field, budget)) : declared(field, budget);
         if (field.isRepeated()) {
             return new Part(new TableValueType.ListOf(one.shape()), message -> {
                 List<Object> elements = new ArrayList<>();
@@ -125,18 +142,25 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
             });
         }
         boolean hasPresence = field.hasPresence();
-        return new Part(
-                one.shape(),
-                message -> hasPresence && !((Message) message).hasField(field)
-                        ? null
-                        : one.conversion().of(((Message) message).getField(field)));
+        return new Part(one.shape(), value -> {
+            Message message = (Message) value;
+            // A value of another type is among the unknown fields, and the default would be wrong.
+            boolean isAbsent = (hasPresence || message.getUnknownFields().hasField(field.getNumber()))
+                    && !message.hasField(field);
+            return isAbsent ? null : one.conversion().of(message.getField(field));
+        });
+    }
+
+    private Part declared(FieldDescriptor field, IcebergStructLimiter budget) {
+        Part plain = single(field, budget);
+        return new Part(ProtobufDeclaredTypes.of(field, parameters.of(field), plain.shape()), plain.conversion());
     }
 
     private Part map(FieldDescriptor field, IcebergStructLimiter budget) {
         FieldDescriptor keyField = field.getMessageType().findFieldByNumber(1);
         FieldDescriptor valueField = field.getMessageType().findFieldByNumber(2);
         Part key = single(keyField, budget);
-        Part value = single(valueField, budget);
+        Part value = budget.element(() -> declared(valueField, budget));
         return new Part(new TableValueType.MapOf((TableValueType.Scalar) key.shape(), value.shape()), message -> {
             Map<Object, Object> entries = new LinkedHashMap<>();
             for (Object element : (List<?>) ((Message) message).getField(field)) {

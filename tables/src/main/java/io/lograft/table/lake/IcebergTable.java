@@ -1,6 +1,12 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.IcebergColumnChange;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.TableMetadata;
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.lograft.table.column.TableColumns;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -26,7 +32,6 @@ import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
-import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
@@ -124,32 +129,43 @@ public final class IcebergTable {
                 .map(Instant::ofEpochMilli);
     }
 
-    /** The number of fields, counting nested ones. */
-    public int columnCount() {
-        return TypeUtil.indexById(schema().asStruct()).size();
-    }
-
     public Schema schema() {
         return table.schema();
     }
 
-    /** Commits changes that were worked out for the present {@link #schema}. */
-    public void change(List<IcebergColumnChange> changes) {
-        Schema schema = schema();
-        UpdateSchema update = table.updateSchema();
-        for (IcebergColumnChange change : changes) {
-            switch (change) {
-                case IcebergColumnChange.Add add ->
-                    update.addColumn(
-                            add.parentId() == IcebergColumnChange.TOP ? null : schema.findColumnName(add.parentId()),
-                            add.name(),
-                            add.type(),
-                            add.doc());
-                case IcebergColumnChange.Widen widen ->
-                    update.updateColumn(schema.findColumnName(widen.id()), widen.type());
-            }
+    public TableColumns columns() {
+        TableMetadata metadata = operations().current();
+        Set<String> partitionNames = metadata.specs().stream()
+                .flatMap(spec -> spec.fields().stream())
+                .map(PartitionField::name)
+                .collect(Collectors.toSet());
+        return new TableColumns(
+                metadata.schema(),
+                metadata.lastColumnId(),
+                partitionNames,
+                metadata.properties().get(TableColumns.PROPERTY));
+    }
+
+    /**
+     * Commits a schema and its links together, unless the table has other columns than {@code from} by now. Iceberg's
+     * UpdateSchema finds columns by their names, and so refuses some valid fields within lists and maps.
+     */
+    public void change(TableColumns from, TableColumns columns) {
+        TableMetadata base = operations().current();
+        if (!base.schema().sameSchema(from.schema()) || base.lastColumnId() != from.lastId()) {
+            throw new CommitFailedException("another program has changed the table's columns");
         }
-        update.commit();
+        operations()
+                .commit(
+                        base,
+                        TableMetadata.buildFrom(base)
+                                .setCurrentSchema(columns.schema(), columns.lastId())
+                                .setProperties(Map.of(TableColumns.PROPERTY, columns.encodedLinks()))
+                                .build());
+    }
+
+    private TableOperations operations() {
+        return ((HasTableOperations) table).operations();
     }
 
     /** Returns a writer for a day since 1970, which is null for rows without a timestamp. */

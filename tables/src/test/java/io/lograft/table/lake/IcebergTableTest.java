@@ -8,7 +8,6 @@ import static io.lograft.table.lake.TestLake.rowAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.table.column.IcebergColumnChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -130,11 +129,10 @@ class IcebergTableTest {
     @Test
     void filesAreRefusedIfTheCatalogHasLostTheirColumn() throws IOException {
         IcebergTable table = lake.load();
-        table.change(List.of(new IcebergColumnChange.Add(IcebergColumnChange.TOP, "mine", Types.LongType.get(), null)));
+        table.iceberg().updateSchema().addColumn("mine", Types.LongType.get()).commit();
         lake.delete(METADATA + "v2.metadata.json");
         lake.load()
-                .change(List.of(
-                        new IcebergColumnChange.Add(IcebergColumnChange.TOP, "other", Types.LongType.get(), null)));
+                .iceberg().updateSchema().addColumn("other", Types.LongType.get()).commit();
 
         assertThat(appendUpTo(table, 1)).isFalse();
     }

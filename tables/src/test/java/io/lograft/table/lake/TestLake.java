@@ -40,6 +40,11 @@ public class TestLake implements TableFileStore {
         return new PathIcebergCatalog(this, LOCATION).load(ORIGIN);
     }
 
+    /** As another engine sees it. */
+    public Table table() throws IOException {
+        return load().iceberg();
+    }
+
     /** Writes and commits a row for each offset from the table's position up to this one. */
     static boolean appendUpTo(IcebergTable table, long end) throws IOException {
         IcebergCommittedOffsets from = table.position();

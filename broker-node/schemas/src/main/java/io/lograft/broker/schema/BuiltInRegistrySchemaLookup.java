@@ -1,5 +1,6 @@
 package io.lograft.broker.schema;
 
+import java.util.List;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
@@ -29,10 +30,20 @@ record BuiltInRegistrySchemaLookup(SchemaAdmin schemas) implements SchemaLookup 
         return find(() -> schemas.version(subject, version), false);
     }
 
-    private static Optional<Found> find(Supplier<SchemaVersion> call, boolean isOfKey) throws IOException {
+    @Override
+    public List<Integer> versions(String subject) throws IOException {
+        return call(() -> schemas.versions(subject, SchemaAdmin.Listing.WITH_DELETED), false).orElse(List.of()).stream()
+                .map(SchemaVersion::version)
+                .toList();
+    }
+
+    private static Optional<Found> find(Supplier<SchemaVersion> request, boolean isOfKey) throws IOException {
+        return call(request, isOfKey).map(found -> Found.under(found.subject(), found.definition()));
+    }
+
+    private static <T> Optional<T> call(Supplier<T> request, boolean isOfKey) throws IOException {
         try {
-            SchemaVersion found = call.get();
-            return Optional.of(Found.under(found.subject(), found.definition()));
+            return Optional.of(request.get());
         } catch (LograftException refused) {
             if (refused.code() == ErrorCode.UNKNOWN_SCHEMA) {
                 return Optional.empty();

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema;
 
+import java.util.List;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
@@ -33,7 +34,16 @@ public final class ParsedSchemaFetcher {
     }
 
     public Optional<ParsedSchema> newest(String subject) throws IOException {
-        return parsed(lookup.byVersion(subject, SchemaVersion.LATEST), "subject '" + subject + "'");
+        return version(subject, SchemaVersion.LATEST);
+    }
+
+    public Optional<ParsedSchema> version(String subject, int version) throws IOException {
+        return parsed(lookup.byVersion(subject, version), "subject '" + subject + "'");
+    }
+
+    /** Returns the numbers of the subject's versions in ascending order, also of the softly deleted ones. */
+    public List<Integer> versions(String subject) throws IOException {
+        return lookup.versions(subject).stream().sorted().toList();
     }
 
     private Optional<ParsedSchema> parsed(Optional<SchemaLookup.Found> found, String title) throws IOException {

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema;
 
+import java.util.function.Function;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -34,15 +35,27 @@ record RestSchemaLookup(ExternalSchemaRegistry registry) implements SchemaLookup
         return find("/subjects/" + encoded(subject) + "/versions/" + version + "?deleted=true&" + AS_DESCRIPTOR);
     }
 
+    @Override
+    public List<Integer> versions(String subject) throws IOException {
+        String path = "/subjects/" + encoded(subject) + "/versions?deleted=true";
+        return fetch(path, json -> json.getAsJsonArray().asList().stream()
+                        .map(JsonElement::getAsInt)
+                        .toList())
+                .orElse(List.of());
+    }
+
     private static String encoded(String subject) {
         return URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private Optional<Found> find(String path) throws IOException {
+        return fetch(path, json -> found(json.getAsJsonObject()));
+    }
+
+    private <T> Optional<T> fetch(String path, Function<JsonElement, T> reading) throws IOException {
         String body = registry.fetch(path);
         try {
-            return Optional.ofNullable(body)
-                    .map(text -> found(JsonParser.parseString(text).getAsJsonObject()));
+            return Optional.ofNullable(body).map(JsonParser::parseString).map(reading);
         } catch (JsonParseException
                 | IllegalStateException
                 | UnsupportedOperationException

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema;
 
+import java.util.List;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.model.SchemaDefinition;
 import java.io.IOException;
@@ -21,6 +22,9 @@ interface SchemaLookup {
 
     /** The subject tells the registry in which context to look. */
     Optional<Found> byId(SchemaEnvelope envelope, String subject) throws IOException;
+
+    /** Returns the numbers of the subject's versions, also of the softly deleted ones. */
+    List<Integer> versions(String subject) throws IOException;
 
     /** Also finds a softly deleted version. */
     Optional<Found> byVersion(String subject, int version) throws IOException;

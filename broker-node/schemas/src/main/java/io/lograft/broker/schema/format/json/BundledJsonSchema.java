@@ -17,13 +17,31 @@ import java.util.stream.Stream;
  * it references. Each {@code $ref} points into a local table of targets, so no URL ever needs fetching.
  *
  * @param start the JSON pointer to the main schema within the document
+ * @param annotations the keywords that were left out and may declare a type, by the identity of their schema
  * @param chars the approximate size of its text
  */
-record BundledJsonSchema(String start, ObjectNode targets, int chars) {
+record BundledJsonSchema(String start, ObjectNode targets, Map<JsonNode, ObjectNode> annotations, int chars) {
     static final String POINTER = "#/$defs/";
 
     JsonNode joined() {
         return targets.objectNode().put("$ref", start).set("$defs", targets);
+    }
+
+    /** Returns a copy of the joined document that has the annotations. */
+    JsonNode annotated() {
+        return annotated(joined());
+    }
+
+    private JsonNode annotated(JsonNode node) {
+        if (node.isArray()) {
+            return targets.arrayNode().addAll(node.valueStream().map(this::annotated).toList());
+        }
+        if (!node.isObject()) {
+            return node;
+        }
+        ObjectNode copy = targets.objectNode();
+        node.forEachEntry((keyword, value) -> copy.set(keyword, annotated(value)));
+        return annotations.containsKey(node) ? copy.setAll(annotations.get(node).deepCopy()) : copy;
     }
 
     JsonNode target(String pointer) {

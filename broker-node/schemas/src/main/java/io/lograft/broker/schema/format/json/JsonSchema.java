@@ -57,9 +57,9 @@ public final class JsonSchema extends ParsedSchema {
         }
     }
 
-    /** The schema with its references as one document of draft 2020-12, in which each {@code $ref} is a local pointer. */
+    /** The schema with its references as one document of draft 2020-12, in which each {@code $ref} is a local pointer. It keeps the annotations that may declare a type, such as {@code format}. */
     public JsonNode joined() {
-        return documents.joined().deepCopy();
+        return documents.annotated();
     }
 
     @Override

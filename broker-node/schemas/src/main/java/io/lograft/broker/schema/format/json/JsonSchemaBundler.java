@@ -27,6 +27,9 @@ import java.util.TreeMap;
 final class JsonSchemaBundler {
     private static final int NAME_CHARS = 16;
 
+    /** These constrain nothing, but can say that a value is a date, a time or a decimal. */
+    private static final List<String> TYPE_ANNOTATIONS = List.of("format", "title", "connect.type", "connect.parameters");
+
     /** The outermost schema of each dynamic anchor on the way. Equal scopes have the same name. */
     private record Scope(Map<String, Target> anchors, String name) {}
 
@@ -35,6 +38,7 @@ final class JsonSchemaBundler {
     private final JsonSchemaRefResolver resources;
     private final ObjectNode targets = JsonNodeFactory.instance.objectNode();
     private final IdentityHashMap<JsonNode, Map<String, String>> namesByScope = new IdentityHashMap<>();
+    private final IdentityHashMap<JsonNode, ObjectNode> annotations = new IdentityHashMap<>(1);
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private int chars;
 
@@ -50,7 +54,7 @@ final class JsonSchemaBundler {
             Waiting next = joiner.waiting.removeFirst();
             joiner.targets.set(next.name, joiner.copy(next.schema, next.scope));
         }
-        return new BundledJsonSchema(start, joiner.targets, joiner.chars);
+        return new BundledJsonSchema(start, joiner.targets, joiner.annotations, joiner.chars);
     }
 
     private String pointerTo(Target target, Scope scope) {
@@ -82,6 +86,9 @@ final class JsonSchemaBundler {
         JsonSchemaRefResolver.Resource home = resources.resourceOf(schema);
         Scope scope = entering(home, outer);
         ObjectNode copy = targets.objectNode();
+        if (TYPE_ANNOTATIONS.stream().anyMatch(schema::has)) {
+            annotations.put(copy, targets.objectNode().<ObjectNode>setAll(schema).retain(TYPE_ANNOTATIONS));
+        }
         List<Target> referred = new ArrayList<>();
         home.draft().upgraded(schema).forEachEntry((keyword, value) -> {
             count(keyword.length());

@@ -25,7 +25,10 @@ final class ProtobufPayloadValidator {
         NAMING,
 
         /** Extensions are rejected, because JSON would silently omit them. */
-        DECODING
+        DECODING,
+
+        /** Whatever Protobuf's parser keeps as an unknown field passes. */
+        PARTIAL_DECODING
     }
 
     private final CodedInputStream in;
@@ -60,7 +63,7 @@ final class ProtobufPayloadValidator {
             if (field != null && !field.isExtension()) {
                 seen.set(field.getIndex());
                 field(field, tag, depth);
-            } else if (purpose == Purpose.DECODING || !type.isExtensionNumber(number) || !in.skipField(tag)) {
+            } else if (!maySkip(type, number) || !in.skipField(tag)) {
                 throw new PayloadDecodeException("its field " + number + " is missing from " + type.getFullName());
             }
         }
@@ -71,6 +74,10 @@ final class ProtobufPayloadValidator {
                 }
             }
         }
+    }
+
+    private boolean maySkip(Descriptor type, int number) {
+        return purpose == Purpose.PARTIAL_DECODING || (purpose != Purpose.DECODING && type.isExtensionNumber(number));
     }
 
     private void field(FieldDescriptor field, int tag, int depth) throws IOException {
@@ -84,7 +91,7 @@ final class ProtobufPayloadValidator {
                     value(field, tag, depth);
                 }
                 leave(outer);
-            } else {
+            } else if (purpose != Purpose.PARTIAL_DECODING || !in.skipField(tag)) {
                 throw new PayloadDecodeException("it has another type than " + ProtoPrinter.typeName(field, ""));
             }
         } catch (InvalidProtocolBufferException malformed) {
@@ -109,7 +116,7 @@ final class ProtobufPayloadValidator {
             }
             case ENUM -> {
                 int number = in.readEnum();
-                if (field.getEnumType().isClosed() && field.getEnumType().findValueByNumber(number) == null) {
+                if (purpose != Purpose.PARTIAL_DECODING && field.getEnumType().isClosed() && field.getEnumType().findValueByNumber(number) == null) {
                     throw new PayloadDecodeException(field.getEnumType().getFullName() + " has no value " + number);
                 }
             }

@@ -146,6 +146,12 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
                 .parsed();
     }
 
+    /** Parses a payload that may have fields or enum values which the schema lacks. They become unknown fields. */
+    public Message messageWithUnknownFields(SchemaEnvelope envelope) throws IOException {
+        return ProtobufRecordPayload.resolve(file, envelope, ProtobufPayloadValidator.Purpose.PARTIAL_DECODING)
+                .parsed();
+    }
+
     /** The JSON of such a message, or of one within it. */
     public Rendering render(Message message, int jsonCharsMax) throws IOException {
         BoundedStringWriter json = new BoundedStringWriter(jsonCharsMax);

@@ -1,0 +1,269 @@
+package io.lograft.table;
+
+import io.lograft.record.RecordHeader;
+import io.lograft.table.column.FlawedValue;
+import io.lograft.table.column.IcebergColumnMapping;
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.column.TableColumns;
+import io.lograft.table.column.TableRowCellLimiter;
+import io.lograft.table.column.TableValueType;
+import io.lograft.table.decode.DecodedTableRow;
+import io.lograft.table.decode.DecodingOutcome;
+import io.lograft.table.decode.TableRecordDecoder;
+import io.lograft.table.lake.IcebergTable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.types.Types;
+import org.apache.iceberg.util.DateTimeUtil;
+
+/** Turns the records of one round into rows of an Iceberg table, and adds any columns that the table lacks. */
+final class IcebergRowBuilder {
+    /** Each column costs memory in every open file. */
+    static final int COLUMNS_MAX = 3_000;
+
+    private static final int MAPPINGS_MAX = 1_000;
+
+    /** Is called before the table's columns change. Later rows do not fit into a file that is open. */
+    interface ColumnListener {
+        void beforeChange() throws IOException;
+    }
+
+    /** The key, the value or the message type, each of which fills its own columns of a row. */
+    private static final class Part {
+        final String errorPrefix;
+        final Function<TableValueType, TableValueType.Struct> columnsOf;
+
+        /** For the table's present columns. Empty for a type that would add too many. */
+        final IdentityHashMap<TableValueType, Optional<IcebergColumnMapping>> mappings = new IdentityHashMap<>();
+
+        Part(String errorPrefix, Function<TableValueType, TableValueType.Struct> columnsOf) {
+            this.errorPrefix = errorPrefix;
+            this.columnsOf = columnsOf;
+        }
+    }
+
+    private record Filling(Part part, TableValueType shape, Object value) {}
+
+    private final IcebergTable table;
+    private final TableRecordDecoder decoder;
+    private final ColumnListener listener;
+    private final Part keys = new Part("its key: ", IcebergMetadataColumns::keyValue);
+    private final Part values = new Part("", IcebergRowBuilder::columnsOfValue);
+    private final Part messageTypes = new Part("", shape -> IcebergMetadataColumns.MESSAGE);
+
+    private TableColumns columns;
+    private GenericRecord emptyRow;
+    private GenericRecord emptyHeader;
+
+    IcebergRowBuilder(IcebergTable table, TableRecordDecoder decoder, ColumnListener listener) {
+        this.table = table;
+        this.decoder = decoder;
+        this.listener = listener;
+        decoder.beginRound();
+        useColumns();
+    }
+
+    private void useColumns() {
+        columns = table.columns();
+        for (Types.NestedField column : IcebergMetadataColumns.SCHEMA.columns()) {
+            if (columns.schema().findField(column.name()) == null) {
+                throw new IllegalStateException("the table's column " + column.name() + " was dropped or renamed");
+            }
+        }
+        decoder.useColumns(columns);
+        List.of(keys, values, messageTypes).forEach(part -> part.mappings.clear());
+        emptyRow = GenericRecord.create(columns.schema());
+        emptyHeader = GenericRecord.create(columns.schema()
+                .findType(IcebergMetadataColumns.HEADERS)
+                .asListType()
+                .elementType()
+                .asStructType());
+    }
+
+    /**
+     * Throws, and names the cure, if the records have values and a mistake of the setup spoils all of them. The round is
+     * then tried again, with the records that have come since.
+     */
+    void requireUsableSetup(Iterable<IcebergCommitRecordBuffer.Entry> records) throws IOException {
+        DecodingOutcome.Undecodable first = null;
+        for (IcebergCommitRecordBuffer.Entry record : records) {
+            if (record.value() != null) {
+                if (decoder.acceptsUndecoded()
+                        || !(decoder.decodeValue(record.value(), record.headers())
+                                instanceof DecodingOutcome.Undecodable bad)
+                        || bad.cure() == null) {
+                    return;
+                }
+                first = first == null ? bad : first;
+            }
+        }
+        if (first != null) {
+            throw new IOException("no new value can be decoded: " + textOf(first)
+                    + "; --accept-undecoded writes rows with errors instead");
+        }
+    }
+
+    private static String textOf(DecodingOutcome.Undecodable bad) {
+        return bad.cure() == null ? bad.reason() : bad.reason() + "; " + bad.cure();
+    }
+
+    /** Returns the record's row, which has the table's present schema. */
+    GenericRecord rowOf(IcebergCommitRecordBuffer.Entry record) throws IOException {
+        return rowOf(record, decodeValue(record));
+    }
+
+    /** Returns the record's row, or empty if its value cannot be decoded at all. */
+    Optional<GenericRecord> decodedRowOf(IcebergCommitRecordBuffer.Entry record) throws IOException {
+        DecodingOutcome value = decodeValue(record);
+        return value instanceof DecodingOutcome.Undecodable ? Optional.empty() : Optional.of(rowOf(record, value));
+    }
+
+    /** Returns null for a tombstone. */
+    private DecodingOutcome decodeValue(IcebergCommitRecordBuffer.Entry record) throws IOException {
+        return record.value() == null ? null : decoder.decodeValue(record.value(), record.headers());
+    }
+
+    private GenericRecord rowOf(IcebergCommitRecordBuffer.Entry record, DecodingOutcome value) throws IOException {
+        List<Filling> fillings = new ArrayList<>(3);
+        List<String> errors = new ArrayList<>();
+        switch (decoder.decodeKey(record.key(), record.headers()).orElse(null)) {
+            case DecodingOutcome.Decoded(_, DecodedTableRow key) ->
+                fillings.add(new Filling(keys, key.shape(), key.value()));
+            case DecodingOutcome.Undecodable bad -> errors.add(keys.errorPrefix + bad.reason());
+            case null -> {}
+        }
+        switch (value) {
+            case DecodingOutcome.Decoded(_, DecodedTableRow good) -> {
+                if (good.messageType() != null) {
+                    fillings.add(new Filling(messageTypes, TableValueType.STRING, good.messageType()));
+                }
+                fillings.add(new Filling(values, good.shape(), good.value()));
+            }
+            case DecodingOutcome.Undecodable bad ->
+                errors.add(bad.cure() == null ? bad.reason() : textOf(bad) + "; then --decode-again repairs this row");
+            case null -> {}
+        }
+        GenericRecord row = filled(fillings, errors);
+        setMetadata(row, record);
+        row.setField(IcebergMetadataColumns.SCHEMA_ID, value == null ? null : value.schemaId());
+        if (!errors.isEmpty()) {
+            row.setField(IcebergMetadataColumns.ERROR, String.join("; ", errors));
+            row.setField(IcebergMetadataColumns.RAW, wrapped(record.value()));
+        }
+        return row;
+    }
+
+    private GenericRecord filled(List<Filling> fillings, List<String> errors) throws IOException {
+        // Each part may change the columns, and the row must have the last of them.
+        for (Filling filling : fillings) {
+            var unused = mappingOf(filling);
+        }
+        GenericRecord row = emptyRow.copy();
+        for (Filling filling : fillings) {
+            Optional<IcebergColumnMapping> mapping = mappingOf(filling);
+            String prefix = filling.part().errorPrefix;
+            if (mapping.isEmpty()) {
+                errors.add(prefix + "its schema would give the table more than " + COLUMNS_MAX + " columns");
+                continue;
+            }
+            try {
+                mapping.get().fill(row, fieldsOf(filling, errors), errors);
+            } catch (TableRowCellLimiter.Exceeded tooLarge) {
+                errors.add(prefix + tooLarge.getMessage());
+            }
+        }
+        return row;
+    }
+
+    /** Returns the top-level columns of a value: its fields, or a single column named {@code value}. */
+    private static TableValueType.Struct columnsOfValue(TableValueType shape) {
+        return structOf(shape)
+                .orElseGet(() -> new TableValueType.Struct(List.of(new TableValueType.Field("value", shape))));
+    }
+
+    private static Optional<TableValueType.Struct> structOf(TableValueType shape) {
+        TableValueType plain = shape instanceof TableValueType.Declared declared ? declared.plain() : shape;
+        return plain instanceof TableValueType.Struct struct ? Optional.of(struct) : Optional.empty();
+    }
+
+    private Object[] fieldsOf(Filling filling, List<String> errors) {
+        Optional<TableValueType.Struct> struct =
+                filling.part().equals(values) ? structOf(filling.shape()) : Optional.empty();
+        Object value = filling.value();
+        if (struct.isEmpty()) {
+            return new Object[] {value};
+        }
+        if (value instanceof FlawedValue flawed) {
+            errors.add(flawed.reason());
+            value = flawed.kept();
+        }
+        return value == null ? new Object[struct.get().fields().size()] : (Object[]) value;
+    }
+
+    private Optional<IcebergColumnMapping> mappingOf(Filling filling) throws IOException {
+        Part part = filling.part();
+        if (!part.mappings.containsKey(filling.shape())) {
+            Optional<IcebergColumnMapping> mapping = map(part.columnsOf.apply(filling.shape()));
+            if (part.mappings.size() == MAPPINGS_MAX) {
+                part.mappings.clear();
+            }
+            part.mappings.put(filling.shape(), mapping);
+        }
+        return part.mappings.get(filling.shape());
+    }
+
+    private Optional<IcebergColumnMapping> map(TableValueType.Struct shape) throws IOException {
+        IcebergColumnMapping mapping = new IcebergColumnMapping(columns, shape);
+        TableColumns needed = mapping.neededColumns();
+        if (needed.equals(columns)) {
+            return Optional.of(mapping);
+        }
+        if (needed.lastId() > columns.lastId()
+                && TypeUtil.indexById(needed.schema().asStruct()).size() > COLUMNS_MAX) {
+            return Optional.empty();
+        }
+        if (!needed.schema().asStruct().equals(columns.schema().asStruct())) {
+            listener.beforeChange();
+        }
+        table.change(columns, needed);
+        useColumns();
+        if (!columns.schema().asStruct().equals(needed.schema().asStruct())) {
+            throw new IOException("another program has changed the table's columns");
+        }
+        return Optional.of(mapping);
+    }
+
+    private void setMetadata(GenericRecord row, IcebergCommitRecordBuffer.Entry record) {
+        row.setField(IcebergMetadataColumns.PARTITION, record.partition());
+        row.setField(IcebergMetadataColumns.OFFSET, record.offset());
+        row.setField(IcebergMetadataColumns.EPOCH, record.epoch());
+        row.setField(
+                IcebergMetadataColumns.TIMESTAMP,
+                record.hasTimestamp() ? DateTimeUtil.timestamptzFromMicros(record.timestampMs() * 1_000) : null);
+        row.setField(IcebergMetadataColumns.KEY, wrapped(record.key()));
+        row.setField(IcebergMetadataColumns.HEADERS, headersOf(record));
+        row.setField(IcebergMetadataColumns.TOMBSTONE, record.value() == null);
+    }
+
+    private List<GenericRecord> headersOf(IcebergCommitRecordBuffer.Entry record) {
+        List<GenericRecord> headers = new ArrayList<>(record.headers().size());
+        for (RecordHeader header : record.headers()) {
+            GenericRecord pair = emptyHeader.copy();
+            pair.set(0, header.key());
+            pair.set(1, wrapped(header.value()));
+            headers.add(pair);
+        }
+        return headers;
+    }
+
+    private static ByteBuffer wrapped(byte[] bytes) {
+        return bytes == null ? null : ByteBuffer.wrap(bytes);
+    }
+}

@@ -1,0 +1,209 @@
+package io.lograft.table.column;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/**
+ * The columns of an Iceberg table, and the links that tie them to the fields of records. Immutable.
+ *
+ * <p>The table's property {@value #PROPERTY} stores the links by column id, and leaves out what is empty: {@code
+ * {"14":{"name":"mail","aliases":["email"]},"16":{"in":15,"name":"details","json":true}}}. The link of a dropped column
+ * stays, so that its field does not get a new column.
+ */
+public final class TableColumns {
+    public static final String PROPERTY = "lograft.columns";
+
+    /** In a path, this stands for the elements of a list or the values of a map. */
+    public static final String ELEMENT = "[]";
+
+    private static final Pattern SUFFIX = Pattern.compile("__(json|struct|list|map)(_\\d+)?$");
+
+    private final Schema schema;
+    private final int lastId;
+    private final Set<String> partitionNames;
+    private final String stored;
+    private final SortedMap<Integer, TableColumnLink> links;
+    private final Map<Integer, List<TableColumnLink>> byParent = new HashMap<>();
+    private final Set<List<String>> nestedPaths = new HashSet<>();
+    private final Set<List<String>> jsonPaths = new HashSet<>();
+
+    /**
+     * Reads the stored links, and links the columns that have none by their names.
+     *
+     * @param lastId the highest column id that the table has ever had
+     * @param partitionNames the names of the table's partition fields, which no new column may have
+     * @param stored the property, or null
+     */
+    public TableColumns(Schema schema, int lastId, Set<String> partitionNames, String stored) {
+        this.schema = schema;
+        this.lastId = lastId;
+        this.partitionNames = partitionNames;
+        this.stored = stored;
+        this.links = decode(stored);
+        List<TableColumnLink> dropped = links.values().stream()
+                .filter(link -> schema.findField(link.id()) == null)
+                .toList();
+        visitStruct(TableColumnLink.TOP, schema.asStruct(), List.of(), dropped);
+        links.values().removeIf(link -> link.parentId() != TableColumnLink.TOP && isDropped(link.parentId()));
+        links.values()
+                .forEach(link -> byParent.computeIfAbsent(link.parentId(), first -> new ArrayList<>())
+                        .add(link));
+    }
+
+    private boolean isDropped(int id) {
+        return schema.findField(id) == null;
+    }
+
+    private void visitStruct(int id, Types.StructType type, List<String> path, List<TableColumnLink> dropped) {
+        for (Types.NestedField column : type.fields()) {
+            if (!links.containsKey(column.fieldId())) {
+                // The owner gets a dropped column back by adding one with its name.
+                TableColumnLink link = dropped.stream()
+                        .filter(old -> old.parentId() == id && old.name().equals(column.name()))
+                        .findFirst()
+                        .orElseGet(() -> TableColumnLink.of(id, column));
+                links.remove(link.id());
+                links.put(column.fieldId(), link.withId(column.fieldId()));
+            }
+            TableColumnLink link = links.get(column.fieldId());
+            visit(column, link, within(path, SUFFIX.matcher(link.name()).replaceFirst("")), dropped);
+        }
+    }
+
+    private void visit(Types.NestedField part, TableColumnLink link, List<String> path, List<TableColumnLink> dropped) {
+        Type type = part.type();
+        if (type.isNestedType()) {
+            nestedPaths.add(path);
+            if (type.isStructType()) {
+                visitStruct(part.fieldId(), type.asStructType(), path, dropped);
+            } else {
+                visit(type.asNestedType().fields().getLast(), link, within(path, ELEMENT), dropped);
+            }
+        } else if (link.isJson()) {
+            jsonPaths.add(path);
+        }
+    }
+
+    /** Returns the path of a field within the struct that has this path. */
+    public static List<String> within(List<String> path, String name) {
+        List<String> longer = new ArrayList<>(path);
+        longer.add(TableColumnResolver.escaped(name));
+        return longer;
+    }
+
+    /** Returns true if the field at this path has a column that is a struct, a list or a map. */
+    public boolean hasNested(List<String> path) {
+        return nestedPaths.contains(path);
+    }
+
+    /** Returns true if the field at this path has a column of JSON text. */
+    public boolean hasJson(List<String> path) {
+        return jsonPaths.contains(path);
+    }
+
+    /** Returns true if a top-level column was created with this name, and holds bytes. */
+    public boolean hasBinary(String name) {
+        return linksIn(TableColumnLink.TOP).stream()
+                .anyMatch(link ->
+                        link.name().equals(name) && Types.BinaryType.get().equals(schema.findType(link.id())));
+    }
+
+    public Schema schema() {
+        return schema;
+    }
+
+    public int lastId() {
+        return lastId;
+    }
+
+    boolean isPartitionName(String name) {
+        return partitionNames.contains(name);
+    }
+
+    /** Returns the links of a struct's columns, also of the dropped ones, oldest first. */
+    List<TableColumnLink> linksIn(int parentId) {
+        return byParent.getOrDefault(parentId, List.of());
+    }
+
+    /** Returns the columns after a change, or this object if the table has stored exactly those. */
+    TableColumns with(Types.StructType type, int newLastId, List<TableColumnLink> changed) {
+        SortedMap<Integer, TableColumnLink> all = new TreeMap<>(links);
+        changed.forEach(link -> all.put(link.id(), link));
+        String text = encode(all);
+        return type.equals(schema.asStruct()) && text.equals(stored)
+                ? this
+                : new TableColumns(
+                        new Schema(type.fields(), schema.identifierFieldIds()), newLastId, partitionNames, text);
+    }
+
+    /** Returns the value of the table's property {@value #PROPERTY}. */
+    public String encodedLinks() {
+        return encode(links);
+    }
+
+    private static String encode(SortedMap<Integer, TableColumnLink> links) {
+        JsonObject all = new JsonObject();
+        links.forEach((id, link) -> {
+            JsonObject json = new JsonObject();
+            if (link.parentId() != TableColumnLink.TOP) {
+                json.addProperty("in", link.parentId());
+            }
+            json.addProperty("name", link.name());
+            if (link.isJson()) {
+                json.addProperty("json", true);
+            }
+            if (!link.aliases().isEmpty()) {
+                JsonArray aliases = new JsonArray();
+                link.aliases().forEach(aliases::add);
+                json.add("aliases", aliases);
+            }
+            if (!link.unit().isEmpty()) {
+                json.addProperty("unit", link.unit());
+            }
+            all.add(id.toString(), json);
+        });
+        return all.toString();
+    }
+
+    private static SortedMap<Integer, TableColumnLink> decode(String text) {
+        SortedMap<Integer, TableColumnLink> links = new TreeMap<>();
+        try {
+            JsonParser.parseString(text == null ? "{}" : text)
+                    .getAsJsonObject()
+                    .asMap()
+                    .forEach((id, json) ->
+                            links.put(Integer.valueOf(id), decode(Integer.parseInt(id), json.getAsJsonObject())));
+        } catch (RuntimeException unreadable) {
+            throw new IllegalStateException("the table's property " + PROPERTY + " cannot be read", unreadable);
+        }
+        return links;
+    }
+
+    private static TableColumnLink decode(int id, JsonObject json) {
+        return new TableColumnLink(
+                id,
+                json.has("in") ? json.get("in").getAsInt() : TableColumnLink.TOP,
+                json.get("name").getAsString(),
+                json.has("json"),
+                json.has("aliases")
+                        ? json.getAsJsonArray("aliases").asList().stream()
+                                .map(JsonElement::getAsString)
+                                .toList()
+                        : List.of(),
+                json.has("unit") ? json.get("unit").getAsString() : "");
+    }
+}

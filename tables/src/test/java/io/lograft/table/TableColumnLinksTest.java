@@ -1,0 +1,129 @@
+package io.lograft.table;
+
+import org.apache.iceberg.expressions.Expressions;
+import static io.lograft.broker.schema.format.SchemaFormat.JSON;
+import static io.lograft.broker.schema.format.SchemaFormat.PROTOBUF;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.iceberg.types.Types;
+import org.junit.jupiter.api.Test;
+
+/** A field keeps its column when the table's owner or the schema's author makes a harmless change. */
+class TableColumnLinksTest {
+    private static final String CARD = "{'type':'record','name':'Card','fields':[{'name':'last','type':'int'}]}";
+    private static final String CASH = "{'type':'record','name':'Cash','fields':[{'name':'cents','type':'int'}]}";
+
+    private final TableRig rig = new TableRig();
+
+    @Test
+    void theOwnerRenamesCommentsMovesAndDropsColumns() throws Exception {
+        String json = "{'mail':'m','details':{'a':1},'at':{'city':'c','street':'s'},'phone':'p'}";
+        rig.schema(JSON, """
+                {'additionalProperties':false,'properties':{'mail':{'type':'string'},'details':{},'phone':{'type':'string'},
+                 'at':{'additionalProperties':false,'properties':{'city':{'type':'string'},'street':{'type':'string'}}}}}
+                """).value(json);
+        rig.alter(table -> table.renameColumn("mail", "email")
+                        .updateColumnDoc("details", "What the shop has sent")
+                        .moveBefore("at", "details")
+                        .deleteColumn("at.street")
+                        .deleteColumn("phone"))
+                .value(json);
+        assertThat(rig.rows()).hasSize(2).containsOnly("(email=m at=(city=c) details={'a':1})");
+
+        rig.alter(table -> table.addColumn("phone", Types.StringType.get())).value(json);
+        assertThat(rig.rows()).last().isEqualTo("(email=m at=(city=c) details={'a':1} phone=p)");
+    }
+
+    @Test
+    void aDroppedColumnStaysAwayIfItsFieldChanges() throws Exception {
+        rig.schema(PROTOBUF, "syntax = 'proto3'; message User { int32 id = 1; string mail = 2; }")
+                .value("{'id':1,'mail':'m'}")
+                .alter(table -> table.deleteColumn("mail").updateColumnDoc("id", "The number"))
+                .schema(PROTOBUF, "syntax = 'proto3'; message User { int32 number = 1; bytes email = 2; }")
+                .value("{'number':2,'email':'AQ=='}");
+
+        assertThat(rig.rows()).containsExactly("(id=1)", "(id=2)");
+    }
+
+    @Test
+    void anAvroAliasIsRemembered() throws Exception {
+        rig.avroFields("{'name':'mail','type':'string'}").value("{'mail':'a'}");
+        rig.avroFields("{'name':'email','type':'string','aliases':['mail']}").value("{'email':'b'}").commit();
+        rig.avroFields("{'name':'email','type':'string'}").value("{'email':'c'}");
+
+        assertThat(rig.rows()).containsExactly("(mail=a)", "(mail=b)", "(mail=c)");
+    }
+
+    @Test
+    void aFieldBecomesAUnion() throws Exception {
+        String fields = "{'name':'pay','type':%s},{'name':'l','type':{'type':'array','items':%s}}";
+        rig.avroFields(fields.formatted("['null'," + CARD + "]", "'int'")).value("{'pay':{'last':1},'l':[1]}");
+        rig.avroFields(fields.formatted("['null'," + CASH + "," + CARD + "]", "['string','int']"))
+                .value("{'pay':{'last':2},'l':[2,'x']}")
+                .commit();
+        rig.value("{'pay':{'cents':3},'l':[]}");
+
+        assertThat(rig.rows())
+                .containsExactly(
+                        "(pay=(last=1) l=[1])",
+                        "(pay=(last=2) l=[2, null] l__string=[null, x])",
+                        "(l=[] pay__Cash=(cents=3) l__string=[])");
+    }
+
+    @Test
+    void aUnionBecomesOneOfItsBranches() throws Exception {
+        rig.avroFields("{'name':'pay','type':[" + CASH + "," + CARD + "]},{'name':'n','type':['int','string']}")
+                .value("{'pay':{'last':1},'n':1}");
+        rig.avroFields("{'name':'pay','type':" + CARD + "},{'name':'n','type':['null','int']}")
+                .value("{'pay':{'last':1},'n':1}");
+
+        assertThat(rig.rows()).hasSize(2).containsOnly("(pay=(Card=(last=1)) n=(int=1))");
+    }
+
+    @Test
+    void aStructStaysOneWhenItsSchemaOutgrowsTheLimit() throws Exception {
+        for (int count : List.of(1_240, 1_260)) {
+            String columns = IntStream.range(0, count)
+                    .mapToObj(number -> "optional bool c" + number + " = " + (number + 1) + ";")
+                    .collect(Collectors.joining());
+            rig.schema(PROTOBUF, "syntax = 'proto3'; message E { V before = 1; V after = 2; } message V {" + columns + "}")
+                    .value("{'after':{'c0':true}}");
+        }
+
+        assertThat(rig.rows()).hasSize(2).containsOnly("(after=(c0=true))");
+    }
+
+    @Test
+    void aRecordInAMapMayGainAnyName() throws Exception {
+        String map = "{'name':'m','type':{'type':'map','values':{'type':'record','name':'E','fields':[{'name':'value',"
+                + "'type':{'type':'record','name':'V','fields':[{'name':'unit','type':'int'}]}}%s]}}}";
+        rig.avroFields(map.formatted("")).value("{'m':{'k':{'value':{'unit':1}}}}");
+        rig.avroFields(map.formatted(",{'name':'unit','type':'int'},{'name':'key','type':'int'}"))
+                .value("{'m':{'k':{'value':{'unit':2},'unit':3,'key':4}}}");
+
+        assertThat(rig.rows()).containsExactly("(m={k:(value=(unit=1))})", "(m={k:(value=(unit=2) unit=3 key=4)})");
+    }
+
+    @Test
+    void namesThatParquetOrAPartitionFieldHaveGetAnother() throws Exception {
+        rig.lake.table().updateSpec().addField("shard", Expressions.bucket("_key", 2)).commit();
+        rig.schema(JSON, """
+                {'properties':{'1st':{'type':'string'},'_1st':{'type':'string'},'shard':{'type':'string'}}}
+                """).value("{'1st':'a','_1st':'b','shard':'c'}").commit();
+        rig.value("{'1st':'a','_1st':'b','shard':'c'}");
+
+        assertThat(rig.rows()).hasSize(2).containsOnly("(1st=a _1st__string=b shard__string=c)");
+    }
+
+    @Test
+    void aTableThatHasTwoSuchNamesContinues() throws Exception {
+        rig.alter(table -> table.addColumn("1st", Types.StringType.get()).addColumn("_1st", Types.StringType.get()))
+                .schema(JSON, "{'properties':{'1st':{'type':'string'},'_1st':{'type':'string'}}}")
+                .value("{'1st':'a','_1st':'b'}");
+
+        assertThat(rig.rows()).containsExactly("(1st=a _1st__string=b)");
+    }
+}

@@ -1,0 +1,119 @@
+package io.lograft.table;
+
+import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Values without a schema id, keys, and mistakes of the setup. */
+class TableDecodingTest {
+    private static final String CONNECT = "{'schema':{'type':'struct','optional':false,'fields':[%s]},'payload':%s}";
+
+    private final TableRig rig = new TableRig();
+
+    @Test
+    void aRoundWithoutAnyUsableSchemaWaitsAndNamesTheCure() throws Exception {
+        rig.raw(null).raw(SchemaEnvelope.prefixed(1, new byte[] {14}));
+        assertThatThrownBy(rig::commit).hasMessageContainingAll("has no schema 1", "import", "--accept-undecoded");
+
+        rig.avroFields("{'name':'id','type':'int'}");
+        assertThat(rig.rows()).containsExactly("()", "(id=7)");
+
+        rig.plain("{'id':8}");
+        assertThatThrownBy(rig::commit).hasMessageContaining("--subject orders-value");
+        rig.acceptsUndecoded = true;
+        assertThat(rig.rows()).last().asString().startsWith("(_error=it names no schema");
+    }
+
+    @Test
+    void avroWithoutAnIdIsNotGuessed() throws Exception {
+        rig.subject = Optional.of("orders-value");
+        rig.avroFields("{'name':'net','type':'int'},{'name':'tax','type':'int'}");
+        byte[] first = rig.payloadOf("{'net':100,'tax':19}");
+        rig.avroFields("{'name':'net','type':'int'},{'name':'tax','type':'int'},{'name':'tip','type':'int'}");
+        rig.raw(first).raw(rig.payloadOf("{'net':1,'tax':2,'tip':3}")).commit();
+
+        rig.avroFields("{'name':'tax','type':'int'},{'name':'net','type':'int'}").raw(first);
+        assertThatThrownBy(rig::commit).hasMessageContainingAll("versions 1 and 3", "--subject-version");
+        rig.subjectVersion = Optional.of(1);
+
+        assertThat(rig.rows()).containsExactly("(net=100 tax=19)", "(net=1 tax=2 tip=3)", "(net=100 tax=19)");
+    }
+
+    @Test
+    void jsonWithoutASchemaIsText() throws Exception {
+        rig.plain(" {'id': 7}").plain("{'schema':{'type':'object'},'payload':1}").plain("{'cut");
+
+        assertThat(rig.rows())
+                .containsExactly(
+                        "(value= {'id': 7})",
+                        "(value={'schema':{'type':'object'},'payload':1})",
+                        "(value__binary=7b22637574)");
+    }
+
+    @Test
+    void aColumnOfBytesContinuesUnlessTheFormatIsChosen() throws Exception {
+        rig.raw(new byte[] {1}).plain("{}").commit();
+        rig.valueFormat = ValueFormat.TEXT;
+        rig.plain("größe").raw(new byte[] {-1}).commit();
+        rig.valueFormat = ValueFormat.BYTES;
+        rig.raw(SchemaEnvelope.prefixed(9, new byte[0]));
+
+        assertThat(rig.rows())
+                .containsExactly(
+                        "(value=01)",
+                        "(value=7b7d)",
+                        "(value__string=größe)",
+                        "(_error=it is not UTF-8 text _raw=ff)",
+                        "(value=0000000009)");
+    }
+
+    @Test
+    void connectsJsonHasTheColumnsOfItsOwnSchema() throws Exception {
+        String id = "{'field':'id','type':'int32','optional':false}";
+        byte[] key = CONNECT.formatted(id, "{'id':1}").replace('\'', '"').getBytes(UTF_8);
+        rig.plain(CONNECT.formatted(id, "{'id':1}")).plain(CONNECT.formatted(id + """
+                ,{'field':'price','type':'bytes','name':'org.apache.kafka.connect.data.Decimal','parameters':{'scale':'2'}},
+                {'field':'day','type':'int32','name':'org.apache.kafka.connect.data.Date'},{'field':'b','type':'bytes'},
+                {'field':'l','type':'array','items':{'type':'double'}},
+                {'field':'m','type':'map','keys':{'type':'string'},'values':{'type':'boolean'}}
+                """, "{'id':2,'price':'B88=','day':1,'b':'AQ==','l':[0.5,'NaN'],'m':{'k':true}}"));
+        rig.plain("{'payload':'text','schema':{'type':'string','optional':true}}").keyed(key, null);
+
+        assertThat(rig.rows())
+                .containsExactly(
+                        "(id=1)",
+                        "(id=2 price=19.99 day=1970-01-02 b=01 l=[0.5, NaN] m={k:true})",
+                        "(value=text)",
+                        "(_key_value=(id=1))");
+    }
+
+    @Test
+    void aKeyIsDecodedAlsoAfterItsSchemaHasChanged() throws Exception {
+        rig.hasKeySubject = true;
+        byte[] narrow = rig.avroFields("{'name':'id','type':'int'}").encoded("{'id':7}");
+        byte[] wide = rig.avroFields("{'name':'id','type':'long'}").encoded("{'id':7}");
+        byte[] value = rig.avroFields("{'name':'_key_value','type':'int'}").encoded("{'_key_value':1}");
+        rig.keyed(narrow, value).keyed(wide, null).keyed(SchemaEnvelope.prefixed(99, new byte[0]), value);
+
+        assertThat(rig.rows())
+                .containsExactly(
+                        "(_key_value=(id=7) _key_value__int=1)",
+                        "(_key_value=(id=7))",
+                        "(_error=its key: the registry has no schema 99 _raw=000000000302 _key_value__int=1)");
+    }
+
+    @Test
+    void aBinaryKeyThatLooksLikeAnIdIsLeftAlone() throws Exception {
+        byte[] value = rig.schema(AVRO, "'int'").encoded("1");
+        rig.keyed(ByteBuffer.allocate(Long.BYTES).putLong(1 << 24).array(), value);
+
+        assertThat(rig.rows()).containsExactly("(value=1)");
+    }
+}
