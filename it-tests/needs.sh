@@ -125,6 +125,12 @@ install_pyiceberg() {
 
 has_pyiceberg() { [[ -x target/pyiceberg/bin/pyiceberg ]]; }
 
+# Spark with Iceberg, which works on a table beside the worker. Maven copies only what has changed.
+install_spark() {
+  [[ -d target/spark ]] || echo "Installing Spark …"
+  mvn -B -q -f it-tests/spark package < /dev/null
+}
+
 # Confluent's serializers for Python, and protoc, for the tests of the schema registry. Debian's are too old.
 install_serializers() {
   if ! has_serializers && type -P micromamba > /dev/null; then
