@@ -131,6 +131,22 @@ install_spark() {
   mvn -B -q -f it-tests/spark package < /dev/null
 }
 
+# Kafka Connect with Debezium, and Debian's PostgreSQL. The setting keeps its package from starting a server.
+install_debezium() {
+  [[ -d target/debezium ]] || echo "Installing Debezium …"
+  mvn -B -q -f it-tests/debezium package < /dev/null
+  if ! has_postgresql && [[ $(id -u) == 0 ]] && type -P apt-get > /dev/null; then
+    echo "Installing PostgreSQL …"
+    mkdir -p /etc/postgresql-common/createcluster.d
+    echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.d/lograft-tests.conf
+    apt-get update -q > /dev/null
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends postgresql > /dev/null
+    rm /etc/postgresql-common/createcluster.d/lograft-tests.conf
+  fi
+}
+
+has_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null; }
+
 # Confluent's serializers for Python, and protoc, for the tests of the schema registry. Debian's are too old.
 install_serializers() {
   if ! has_serializers && type -P micromamba > /dev/null; then
@@ -196,6 +212,10 @@ tags_to_leave_out() {
   if wants storage && ! has_pyiceberg; then
     echo "Left out: the tests in which pyiceberg reads tables. They need micromamba." >&2
     tags+=,pyiceberg
+  fi
+  if wants storage && ! has_postgresql; then
+    echo "Left out: the test of Debezium's changes in a table. It needs Debian's package postgresql." >&2
+    tags+=,postgresql
   fi
   if wants kafka && ! has_serializers; then
     echo "Left out: the tests of the schema registry with unchanged serializers. They need micromamba." >&2

@@ -13,7 +13,7 @@ import io.lograft.cli.Deadline;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
-import io.lograft.client.Isolation;
+import io.lograft.model.Isolation;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetReset;
 import io.lograft.model.TopicPartition;
