@@ -1,28 +1,21 @@
 package io.lograft.table;
 
+import java.time.Instant;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
-import io.lograft.table.decode.IcebergTimestamps;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
-/**
- * Buffers the records of one Iceberg commit, grouped by the day of their timestamps. Each day needs its own Parquet
- * file, an open file takes megabytes of memory, and a commit may span many days. So the records wait here, and are then
- * written one day at a time.
- */
+/** Buffers the records of one Iceberg commit, which are decoded only when they are written. */
 final class IcebergCommitRecordBuffer {
-    private static final long DAY_MS = 86_400_000;
-
-    /** The estimated object overhead of a record, a header or a day. */
+    /** The estimated object overhead of a record or a header. */
     private static final int OBJECT_BYTES = 96;
 
-    /** Each day is a file at least, whose description stays in memory until the commit. */
-    private static final int DAYS_MAX = 1_000;
+    /** Many readers fail for a whole table if one timestamp lies outside the years 1 to 9999. */
+    private static final long TIMESTAMP_MS_MIN = Instant.parse("0001-01-01T00:00:00Z").toEpochMilli();
+
+    private static final long TIMESTAMP_MS_MAX = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
     /** A copy of a record, which would otherwise keep its whole batch in memory. */
     @SuppressWarnings("ArrayRecordComponent") // None is compared.
@@ -46,17 +39,15 @@ final class IcebergCommitRecordBuffer {
         }
 
         boolean hasTimestamp() {
-            return timestampMs != -1 && IcebergTimestamps.fits(timestampMs, 1_000);
+            return timestampMs != -1 && timestampMs >= TIMESTAMP_MS_MIN && timestampMs <= TIMESTAMP_MS_MAX;
         }
     }
 
-    private final NavigableMap<Integer, Deque<Entry>> byDay =
-            new TreeMap<>(Comparator.nullsFirst(Comparator.<Integer>naturalOrder()));
+    private final Deque<Entry> records = new ArrayDeque<>();
     private long sizeBytes;
 
     void add(Entry record) {
-        Integer day = record.hasTimestamp() ? (int) Math.floorDiv(record.timestampMs(), DAY_MS) : null;
-        byDay.computeIfAbsent(day, first -> new ArrayDeque<>()).add(record);
+        records.add(record);
         sizeBytes += OBJECT_BYTES + sizeOf(record.key()) + sizeOf(record.value());
         for (RecordHeader header : record.headers()) {
             sizeBytes += OBJECT_BYTES + header.key().length() + sizeOf(header.value());
@@ -72,15 +63,8 @@ final class IcebergCommitRecordBuffer {
         return sizeBytes;
     }
 
-    boolean hasTooManyDays() {
-        return byDay.size() >= DAYS_MAX;
-    }
-
-    /**
-     * Returns the records by day, which is null without a timestamp. Remove them as they are written, to free their
-     * memory.
-     */
-    NavigableMap<Integer, Deque<Entry>> byDay() {
-        return byDay;
+    /** Returns the records in the order of reading. Remove those that have been passed on, to free their memory. */
+    Deque<Entry> records() {
+        return records;
     }
 }

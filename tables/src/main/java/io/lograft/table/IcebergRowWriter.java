@@ -1,5 +1,7 @@
 package io.lograft.table;
 
+import org.apache.iceberg.PartitionKey;
+import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.record.RecordHeader;
 import io.lograft.table.column.IcebergColumnMapping;
 import io.lograft.table.column.IcebergMetadataColumns;
@@ -7,7 +9,7 @@ import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.TableValueDecoder;
-import io.lograft.table.lake.DayPartitionParquetWriter;
+import io.lograft.table.lake.IcebergPartitionWriter;
 import io.lograft.table.lake.IcebergTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +34,9 @@ final class IcebergRowWriter {
     /** Each column costs memory in every open file. */
     static final int COLUMNS_MAX = 3_000;
 
+    /** The statistics of a file's columns stay in memory until the commit, and may take 30 KB. */
+    private static final int FILES_WITH_STATISTICS_MAX = 1_000;
+
     private static final int MAPPINGS_MAX = 1_000;
 
     private final IcebergTable table;
@@ -44,7 +49,7 @@ final class IcebergRowWriter {
 
     private GenericRecord emptyRow;
     private GenericRecord emptyHeader;
-    private DayPartitionParquetWriter writer;
+    private IcebergPartitionWriter writer;
     private long errorRows;
 
     IcebergRowWriter(IcebergTable table, TableValueDecoder decoding, Instant now) {
@@ -70,16 +75,23 @@ final class IcebergRowWriter {
     }
 
     /** Writes and removes all buffered records, and returns the files. */
-    List<DataFile> write(IcebergCommitRecordBuffer round) throws IOException {
+    List<DataFile> write(IcebergCommitRecordBuffer round, IcebergTableLayout layout) throws IOException {
         decoding.beginRound();
+        IcebergRecordPartitioner.Groups groups = IcebergRecordPartitioner.group(table, layout, round.records(), this::rowOf);
+        round.records().clear();
+        // The rows that were decoded only to find their partitions do not count.
+        errorRows = 0;
         List<DataFile> files = new ArrayList<>();
-        for (Map.Entry<Integer, Deque<IcebergCommitRecordBuffer.Entry>> day :
-                round.byDay().entrySet()) {
-            writer = table.writerOf(day.getKey(), now);
-            while (!day.getValue().isEmpty()) {
-                writer.write(rowOf(day.getValue().removeFirst()));
+        for (Map.Entry<PartitionKey, Deque<IcebergCommitRecordBuffer.Entry>> group :
+                groups.byPartition().entrySet()) {
+            writer = table.writerOf(groups.spec(), group.getKey(), now);
+            while (!group.getValue().isEmpty()) {
+                GenericRecord row = rowOf(group.getValue().removeFirst());
+                writer.write(row);
             }
-            files.addAll(writer.finish());
+            for (DataFile file : writer.finish()) {
+                files.add(files.size() < FILES_WITH_STATISTICS_MAX ? file : file.copyWithoutStats());
+            }
         }
         return files;
     }
@@ -152,7 +164,9 @@ final class IcebergRowWriter {
         if (table.columnCount() + mapping.addedCount() > COLUMNS_MAX) {
             return Optional.empty();
         }
-        writer.endFile();
+        if (writer != null) {
+            writer.endFile();
+        }
         table.change(mapping.changes());
         useSchema();
         return Optional.of(new IcebergColumnMapping(table.schema(), shape));

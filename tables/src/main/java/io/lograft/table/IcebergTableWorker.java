@@ -48,7 +48,7 @@ final class IcebergTableWorker {
             throws IOException, InterruptedException {
         try (Lograft cluster = context.connect();
                 TableWorkerContext setup = TableWorkerContext.of(job, context, cluster);
-                TableWorkerGroupMember group = new TableWorkerGroupMember(cluster, job);
+                TableWorkerGroupMember group = new TableWorkerGroupMember(cluster, job, setup.firstTopics());
                 TableBackfillProgress progress = new TableBackfillProgress(context.err())) {
             IcebergTableWorker worker = new IcebergTableWorker(setup, group);
             context.gracefulExit().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
@@ -60,7 +60,8 @@ final class IcebergTableWorker {
         try {
             // A job must not depend on a member that may be dead, so it writes all its topics. The commit fences it.
             if (job.isUntilEnd()) {
-                job.topics().forEach(this::start);
+                setup.memory().divideAmong(setup.firstTopics().size());
+                setup.firstTopics().forEach(this::start);
             }
             while (!(isEnding()
                     && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
@@ -101,12 +102,18 @@ final class IcebergTableWorker {
         });
         running.values()
                 .removeIf(one -> one.task().isStopping() && !one.thread().isAlive());
+        // The core of an ended task only remembers whether one of the first topics has used up its adoption.
+        cores.keySet().removeIf(topic -> !running.containsKey(topic) && !setup.firstTopics().contains(topic));
+        setup.memory().divideAmong(assigned.size());
         assigned.stream().filter(topic -> !running.containsKey(topic)).forEach(this::start);
     }
 
     private void start(String topic) {
-        TableCommitCore core =
-                cores.computeIfAbsent(topic, first -> new TableCommitCore(job.adoption(), job.acceptsGaps()));
+        // A topic that appears later could have the table name of another topic, and must not take that table over.
+        TableCommitCore core = cores.computeIfAbsent(
+                topic,
+                first -> new TableCommitCore(
+                        job.adoption().filter(way -> setup.firstTopics().contains(topic)), job.acceptsGaps()));
         IcebergTableWriterTask task = new IcebergTableWriterTask(setup, topic, core);
         running.put(
                 topic,

@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes one topic to its Iceberg table on a dedicated thread, in rounds of read, write and commit. Other threads may
  * only stop it, and read its volatile fields.
+ *
+ * <p>The table's metadata are in memory only at the start of a round, for its commit, and for maintenance. So the heap
+ * does not depend on the number and the age of a worker's tables.
  */
 final class IcebergTableWriterTask implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(IcebergTableWriterTask.class);
@@ -55,6 +59,7 @@ final class IcebergTableWriterTask implements Runnable {
     private final TableCommitCore core;
     private final TableSourceTopicReader source;
     private final TableValueDecoder decoding;
+    private final IcebergTableLayout layout;
     private final TableBackfillTarget goal = new TableBackfillTarget();
     private final CountDownLatch stop = new CountDownLatch(1);
 
@@ -66,6 +71,12 @@ final class IcebergTableWriterTask implements Runnable {
     /** The positions at which the round began. Only the next round shows whether a commit has lasted. */
     private Map<Integer, TableSourceOffset> proven;
 
+    /** The size of the table's metadata when it was last loaded. */
+    private long metadataBytes = TableMetadataBudget.UNKNOWN_BYTES;
+
+    /** Lowered while the records are scattered over too many partitions for one commit. */
+    private long roundRecordsMax = Integer.MAX_VALUE;
+
     private long maintenanceDueNs;
     private int failureCount;
 
@@ -76,6 +87,7 @@ final class IcebergTableWriterTask implements Runnable {
     private String failure = "";
 
     private String maintenanceFailure = "";
+    private Optional<String> missingPartitionColumn = Optional.empty();
 
     /**
      * Creates the task of one topic.
@@ -87,11 +99,11 @@ final class IcebergTableWriterTask implements Runnable {
         this.job = setup.job();
         this.topic = topic;
         this.core = core;
-        source = new TableSourceTopicReader(
-                setup.cluster(), topic, setup.memory().prefetchBytes());
-        decoding = new TableValueDecoder(setup.registry(), topic, job.subject());
+        source = new TableSourceTopicReader(setup.cluster(), topic);
+        layout = new IcebergTableLayout(job.partitioning(), job.tableProperties());
+        decoding = new TableValueDecoder(setup.registry(), topic, job.subjectOf(topic));
         report = new IcebergTableTaskReport(
-                IcebergTableStatus.unread(job.destination().nameOf(topic)), Map.of());
+                IcebergTableStatus.unread(job.destination().nameOf(job.tableOf(topic))), Map.of());
         maintenanceDueNs = System.nanoTime()
                 + Math.min(
                         FIRST_MAINTENANCE.toNanos(), job.maintenanceInterval().toNanos());
@@ -149,22 +161,36 @@ final class IcebergTableWriterTask implements Runnable {
 
     private void round(IcebergTableCatalog catalog) throws IOException, InterruptedException {
         TableSourceTopicState topicState = source.describe();
-        IcebergTable table = catalog.load(topicState.origin());
-        updateReport(table, topicState);
         goal.update(topicState);
-        switch (core.begin(table.position(), topicState)) {
+        switch (begin(catalog, topicState)) {
             case TableCommitCore.Stop stopped -> backOff(State.STOPPED, stopped.reason());
             case TableCommitCore.Wait waiting -> backOff(State.WAITING, waiting.reason());
             case TableCommitCore.ReadFrom start -> {
-                source.startAt(topicState.origin(), start.marks());
+                source.startAt(topicState.origin(), start.marks(), setup.memory().prefetchBytes());
                 proven = new HashMap<>(start.marks());
-                transfer(table, topicState);
+                transfer(catalog, topicState);
                 maintainIfDue(catalog, topicState);
             }
         }
     }
 
-    private void transfer(IcebergTable table, TableSourceTopicState topicState)
+    private TableCommitCore.Start begin(IcebergTableCatalog catalog, TableSourceTopicState topicState)
+            throws IOException, InterruptedException {
+        TableMetadataBudget.Lease lease = setup.memory().commitMetadata().acquire(metadataBytes);
+        try {
+            IcebergTable table = catalog.load(topicState.origin());
+            updateReport(table, topicState);
+            TableCommitCore.Start start = core.begin(table.position(), topicState);
+            if (start instanceof TableCommitCore.ReadFrom) {
+                layout.applyTo(table);
+            }
+            return start;
+        } finally {
+            lease.release();
+        }
+    }
+
+    private void transfer(IcebergTableCatalog catalog, TableSourceTopicState topicState)
             throws IOException, InterruptedException {
         IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
         boolean hasCaughtUp;
@@ -181,9 +207,13 @@ final class IcebergTableWriterTask implements Runnable {
             Optional<TableCommitOffsets> commit =
                     core.end(round.sizeBytes() == 0 ? Optional.of(topicState.origin()) : source.origin());
             if (commit.isPresent()) {
-                commit(table, commit.get(), round);
-                updateReport(table, topicState);
+                commit(catalog, topicState, commit.get(), round);
+                roundRecordsMax = Math.min(Integer.MAX_VALUE, 2 * roundRecordsMax);
             }
+        } catch (IcebergRecordPartitioner.TooManyPartitions scattered) {
+            // The next round reads the first half of these records again.
+            roundRecordsMax = round.records().size() / 2;
+            return;
         } finally {
             setup.memory().hold(-round.sizeBytes());
         }
@@ -210,7 +240,7 @@ final class IcebergTableWriterTask implements Runnable {
                 return true;
             }
             boolean isDue = nowNs - startNs >= job.commitInterval().toNanos() && (isAtEnd || backlogLeft > 0);
-            if (isDue || isStopping() || setup.memory().isFull(round.sizeBytes()) || round.hasTooManyDays()) {
+            if (isDue || isStopping() || setup.memory().isFull(round.sizeBytes()) || round.records().size() >= roundRecordsMax) {
                 return false;
             }
             if (nowNs - checkedNs >= Duration.ofSeconds(1).toNanos()) {
@@ -251,6 +281,26 @@ final class IcebergTableWriterTask implements Runnable {
         }
     }
 
+    private void commit(
+            IcebergTableCatalog catalog,
+            TableSourceTopicState topicState,
+            TableCommitOffsets commit,
+            IcebergCommitRecordBuffer round)
+            throws IOException, InterruptedException {
+        TableMetadataBudget.Lease lease = setup.memory().commitMetadata().acquire(metadataBytes);
+        try {
+            IcebergTable table = catalog.load(topicState.origin());
+            // If another worker has written these records, their files would only be left over.
+            if (commit.fits(table.position())) {
+                layout.applyTo(table);
+                commit(table, commit, round);
+            }
+            updateReport(table, topicState);
+        } finally {
+            lease.release();
+        }
+    }
+
     private void commit(IcebergTable table, TableCommitOffsets commit, IcebergCommitRecordBuffer round)
             throws IOException, InterruptedException {
         setup.memory().writers().acquire();
@@ -258,7 +308,7 @@ final class IcebergTableWriterTask implements Runnable {
         List<DataFile> files;
         try {
             writer = new IcebergRowWriter(table, decoding, Instant.now());
-            files = writer.write(round);
+            files = writer.write(round, layout);
         } finally {
             setup.memory().writers().release();
         }
@@ -275,14 +325,21 @@ final class IcebergTableWriterTask implements Runnable {
         if (!isDue || job.maintenanceInterval().isZero() || isStopping()) {
             return;
         }
-        setup.memory().writers().acquire();
+        // A service continues with its records, and asks again after the next round.
+        TableMetadataBudget budget = setup.memory().maintenanceMetadata();
+        Optional<TableMetadataBudget.Lease> lease =
+                job.isUntilEnd() ? Optional.of(budget.acquire(metadataBytes)) : budget.tryAcquire(metadataBytes);
+        if (lease.isEmpty()) {
+            return;
+        }
         try {
-            IcebergTableMaintenance.run(catalog.load(topicState.origin()), InstantSource.system());
+            IcebergTableMaintenance.run(
+                    catalog.load(topicState.origin()), InstantSource.system(), setup.memory().writers());
             maintenanceFailure = "";
         } catch (IOException | RuntimeException failed) {
             maintenanceFailure = "the upkeep has failed, and will be tried again: " + TableFailureFormatter.of(failed);
         } finally {
-            setup.memory().writers().release();
+            lease.get().release();
         }
         maintenanceDueNs = System.nanoTime() + job.maintenanceInterval().toNanos();
         reportBlockedReason(topicState);
@@ -313,7 +370,13 @@ final class IcebergTableWriterTask implements Runnable {
                         .findFirst())
                 .ifPresentOrElse(
                         reason -> reportState(State.WAITING, reason),
-                        () -> reportState(State.RUNNING, maintenanceFailure));
+                        () -> reportState(
+                                State.RUNNING,
+                                missingPartitionColumn
+                                        .map(column -> "the table keeps its partitioning until it has the column "
+                                                + column + ", which --partition-by names")
+                                        .filter(reason -> maintenanceFailure.isEmpty())
+                                        .orElse(maintenanceFailure)));
     }
 
     private void reportState(State state, String reason) {
@@ -325,6 +388,8 @@ final class IcebergTableWriterTask implements Runnable {
     }
 
     private void updateReport(IcebergTable table, TableSourceTopicState topicState) {
+        metadataBytes = table.metadataBytes();
+        missingPartitionColumn = layout.missingColumn(table).filter(column -> table.rowCount() > 0);
         IcebergCommittedOffsets position = table.position();
         IcebergTableStatus last = report.note();
         report = new IcebergTableTaskReport(

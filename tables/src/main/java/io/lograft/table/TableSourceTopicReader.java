@@ -56,22 +56,16 @@ final class TableSourceTopicReader implements AutoCloseable {
 
     private final Lograft cluster;
     private final String topic;
-    private final ConsumerOptions options;
 
     /** Null while nothing is read. */
     private Consumer consumer;
 
     private TableSourceTopicId readOrigin;
+    private long prefetchBytes;
 
-    TableSourceTopicReader(Lograft cluster, String topic, long prefetchBytes) {
+    TableSourceTopicReader(Lograft cluster, String topic) {
         this.cluster = cluster;
         this.topic = topic;
-        this.options = ConsumerOptions.builder()
-                .isolation(Isolation.COMMITTED)
-                .offsetReset(OffsetReset.ERROR)
-                .prefetchBytes(prefetchBytes)
-                .pollRecordsMax(500)
-                .build();
     }
 
     TableSourceTopicState describe() {
@@ -109,12 +103,19 @@ final class TableSourceTopicReader implements AutoCloseable {
     }
 
     /** Keeps what was fetched ahead if reading continues where it was. */
-    void startAt(TableSourceTopicId origin, Map<Integer, TableSourceOffset> start) {
-        if (consumer != null && origin.equals(readOrigin) && marks().equals(start)) {
+    void startAt(TableSourceTopicId origin, Map<Integer, TableSourceOffset> start, long prefetch) {
+        if (consumer != null && origin.equals(readOrigin) && prefetch == prefetchBytes && marks().equals(start)) {
             return;
         }
         close();
         readOrigin = origin;
+        prefetchBytes = prefetch;
+        ConsumerOptions options = ConsumerOptions.builder()
+                .isolation(Isolation.COMMITTED)
+                .offsetReset(OffsetReset.ERROR)
+                .prefetchBytes(prefetchBytes)
+                .pollRecordsMax(500)
+                .build();
         consumer = cluster.consumerWithin(SMALL_POLLS, Optional.empty(), options);
         consumer.assign(start.keySet().stream()
                 .map(partition -> new TopicPartition(topic, partition))

@@ -1,5 +1,8 @@
 package io.lograft.table;
 
+import java.util.stream.Stream;
+import java.util.List;
+import io.lograft.client.TopicListing;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
@@ -32,10 +35,12 @@ import java.util.stream.Collectors;
  * The options, clients, file store and memory budget of a table worker, the process that writes topics to Iceberg
  * tables. All tables of the process share them.
  *
+ * @param firstTopics the topics that the options named or matched at the start
  * @param warnings prints a warning for the operator; any thread may call it
  */
 record TableWorkerContext(
         IcebergExportParameters job,
+        List<String> firstTopics,
         Lograft cluster,
         ParsedSchemaFetcher registry,
         TableFileStore store,
@@ -53,9 +58,11 @@ record TableWorkerContext(
                 ? catalogConfig(job.catalogConfig().get())
                 : Map.of();
         StartupRetry startup = new StartupRetry(context, job.startTimeout());
-        startup.run(() -> job.topics().forEach(topic -> context.checkTopic(cluster, topic)));
+        List<String> topics = startup.call(() -> topicsOf(job, context, cluster));
+        job.requireOwnTables(topics);
         return new TableWorkerContext(
                 job,
+                topics,
                 cluster,
                 startup.call(() -> job.registry().externalRegistry(context, cluster))
                         .map(ParsedSchemaFetcher::of)
@@ -63,10 +70,23 @@ record TableWorkerContext(
                                 ParsedSchemaFetcher.builtIn(cluster.admin().schemas())),
                 store,
                 catalogConfig,
-                new TableWorkerMemoryBudget(
-                        Runtime.getRuntime().maxMemory(), job.topics().size()),
+                new TableWorkerMemoryBudget(Runtime.getRuntime().maxMemory()),
                 new TableWorkerStartPolicy(() -> new Deadline(job.startTimeout()), job.isUntilEnd()),
                 line -> context.err().println("warning: " + TerminalEscaper.escapeLine(line)));
+    }
+
+    private static List<String> topicsOf(IcebergExportParameters job, CliContext context, Lograft cluster) {
+        List<String> listed = cluster.admin().listTopics().stream().map(TopicListing::name).toList();
+        job.topics().stream()
+                .filter(topic -> !listed.contains(topic))
+                .forEach(topic -> context.checkTopic(cluster, topic));
+        List<String> topics = Stream.concat(job.topics().stream(), listed.stream().filter(job::matchesPattern))
+                .distinct()
+                .toList();
+        if (topics.isEmpty() && job.isUntilEnd()) {
+            throw new CliFailure("UNKNOWN_TOPIC", "no topic matches --topic-pattern, which must match a whole name");
+        }
+        return topics;
     }
 
     private static TableFileStore storeOf(IcebergExportParameters job) {
@@ -103,9 +123,11 @@ record TableWorkerContext(
 
     IcebergTableCatalog catalogOf(String topic) {
         IcebergTableDestination destination = job.destination();
+        job.requireOwnTables(List.of(topic));
+        String table = job.tableOf(topic);
         return destination.catalog().isPresent()
-                ? new IcebergRestCatalogClient(store, destination, topic, catalogConfig)
-                : new PathIcebergCatalog(store, destination.nameOf(topic));
+                ? new IcebergRestCatalogClient(store, destination, table, catalogConfig)
+                : new PathIcebergCatalog(store, destination.nameOf(table));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import java.util.regex.Pattern;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.client.Consumer;
@@ -35,7 +36,7 @@ final class TableWorkerGroupMember implements AutoCloseable {
     private Optional<LograftException> failure = Optional.empty();
     private long retryAtNs = System.nanoTime();
 
-    TableWorkerGroupMember(Lograft cluster, IcebergExportParameters job) {
+    TableWorkerGroupMember(Lograft cluster, IcebergExportParameters job, List<String> firstTopics) {
         member = cluster.consumer(
                 job.group(),
                 ConsumerOptions.builder()
@@ -46,7 +47,10 @@ final class TableWorkerGroupMember implements AutoCloseable {
                         .autoCommit(Duration.ZERO)
                         .prefetchBytes(1)
                         .build());
-        member.subscribe(job.topics(), new RebalanceListener() {
+        // A job writes only the topics of its start, so it must not be given later ones.
+        List<String> topics = job.isUntilEnd() ? firstTopics : job.topics();
+        String pattern = job.topicPattern().filter(any -> !job.isUntilEnd()).map(Pattern::pattern).orElse("");
+        member.subscribe(topics, pattern, new RebalanceListener() {
             @Override
             public void onAssigned(Set<TopicPartition> partitions) {
                 member.pause(partitions);
@@ -59,7 +63,9 @@ final class TableWorkerGroupMember implements AutoCloseable {
     /** Takes part in rebalances for this long, and returns the worker's topics. */
     Set<String> poll(Duration time) {
         member.poll(time);
-        return member.assignment().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<String> topics = member.assignment().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        published.keySet().removeIf(topic -> !topics.contains(topic));
+        return topics;
     }
 
     /** Commits the report to the group. Returns false if it is not stored yet, and the call must be repeated. */

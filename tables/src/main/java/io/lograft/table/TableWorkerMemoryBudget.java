@@ -13,21 +13,40 @@ final class TableWorkerMemoryBudget {
     /** For each table that writes or merges files at the same time. */
     private static final long WRITER_HEAP_BYTES = 384 << 20;
 
+    private final long heapBytes;
     private final long recordBytesMax;
-    private final long shareBytes;
-    private final long prefetchBytes;
     private final Semaphore writers;
+    private final TableMetadataBudget commitMetadata;
+    private final TableMetadataBudget maintenanceMetadata;
     private final AtomicLong recordBytes = new AtomicLong();
+    private volatile int tableCount = 1;
 
-    TableWorkerMemoryBudget(long heapBytes, int tableCount) {
+    TableWorkerMemoryBudget(long heapBytes) {
+        this.heapBytes = heapBytes;
         recordBytesMax = heapBytes / 5;
-        shareBytes = recordBytesMax / tableCount;
-        prefetchBytes = Math.clamp(heapBytes / 16 / tableCount, 64 << 10, 16 << 20);
         writers = new Semaphore((int) Math.max(1, heapBytes / WRITER_HEAP_BYTES), true);
+        commitMetadata = new TableMetadataBudget(heapBytes / 8);
+        maintenanceMetadata = new TableMetadataBudget(heapBytes / 8);
     }
 
+    /** Sets the number of tables that this worker writes now. */
+    void divideAmong(int tables) {
+        tableCount = Math.max(1, tables);
+    }
+
+    /** Returns a power of two, so that it seldom changes with the number of tables. */
     long prefetchBytes() {
-        return prefetchBytes;
+        return Long.highestOneBit(Math.clamp(heapBytes / 16 / tableCount, 64 << 10, 16 << 20));
+    }
+
+    /** For loading a table's position, and for its commits. */
+    TableMetadataBudget commitMetadata() {
+        return commitMetadata;
+    }
+
+    /** Maintenance holds a table for many requests in a row. It has a budget of its own, so that no commit waits. */
+    TableMetadataBudget maintenanceMetadata() {
+        return maintenanceMetadata;
     }
 
     /** Accounts for buffered records. A negative number releases memory. */
@@ -40,10 +59,10 @@ final class TableWorkerMemoryBudget {
      * room.
      */
     boolean isFull(long roundBytes) {
-        return roundBytes >= ROUND_BYTES_MAX || (roundBytes >= shareBytes && recordBytes.get() >= recordBytesMax);
+        return roundBytes >= ROUND_BYTES_MAX || (roundBytes >= recordBytesMax / tableCount && recordBytes.get() >= recordBytesMax);
     }
 
-    /** Hold a permit while files are in memory. */
+    /** Hold a permit while files are in memory. Take it after the lease for metadata, never before. */
     Semaphore writers() {
         return writers;
     }

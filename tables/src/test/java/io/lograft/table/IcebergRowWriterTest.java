@@ -158,19 +158,13 @@ class IcebergRowWriterTest {
     }
 
     @Test
-    void aRoundEndsWithItsMemoryOrAtTooManyDays() {
-        TableWorkerMemoryBudget memory = new TableWorkerMemoryBudget(500 << 20, 10);
+    void aRoundEndsWithItsMemory() {
+        TableWorkerMemoryBudget memory = new TableWorkerMemoryBudget(500 << 20);
+        memory.divideAmong(10);
         memory.hold(99 << 20);
         assertThat(memory.isFull(99 << 20)).isFalse();
         memory.hold(1 << 20);
         assertThat(memory.isFull(99 << 20)).isTrue();
         assertThat(memory.isFull(1 << 20)).as("a table below its share").isFalse();
-
-        IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
-        for (int day = 0; day < 1_000; day++) {
-            assertThat(round.hasTooManyDays()).isFalse();
-            round.add(new IcebergCommitRecordBuffer.Entry(0, day, 0, day * DAY_MS, null, null, List.of()));
-        }
-        assertThat(round.hasTooManyDays()).isTrue();
     }
 }

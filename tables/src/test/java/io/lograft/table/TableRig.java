@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.table.lake.IcebergTableLayout;
 import com.google.gson.JsonObject;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -28,6 +29,7 @@ final class TableRig {
     final TestLake lake = new TestLake();
     Optional<String> subject = Optional.empty();
     boolean isRegistryDown;
+    IcebergTableLayout layout = new IcebergTableLayout(Optional.empty(), Map.of());
 
     private final List<ParsedSchema> schemas = new ArrayList<>();
     private IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
@@ -67,8 +69,9 @@ final class TableRig {
 
     List<DataFile> commit() throws IOException {
         IcebergTable table = lake.load();
+        layout.applyTo(table);
         TableValueDecoder decoding = new TableValueDecoder(ParsedSchemaFetcher.of(this::answer), "orders", subject);
-        List<DataFile> files = new IcebergRowWriter(table, decoding, TestLake.NOW).write(round);
+        List<DataFile> files = new IcebergRowWriter(table, decoding, TestLake.NOW).write(round, layout);
         round = new IcebergCommitRecordBuffer();
         table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
         return files;

@@ -1,5 +1,9 @@
 package io.lograft.cli.table;
 
+import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.HashMap;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,23 +14,61 @@ import java.util.Optional;
  * The parameters of one {@code table run}: which topics to write to Iceberg tables, where and how. The command's
  * options document each component.
  *
+ * @param partitioning empty if each table keeps its own
  * @param maintenanceInterval zero disables table maintenance
  * @param startTimeout how long to wait for the cluster at first, and then for the bucket and the catalog
  */
 public record IcebergExportParameters(
         List<String> topics,
+        Optional<Pattern> topicPattern,
         IcebergTableDestination destination,
+        TopicNameTemplate table,
+        Optional<List<TablePartitionField>> partitioning,
+        Map<String, String> tableProperties,
         Optional<Path> catalogConfig,
         Bucket bucket,
         String group,
         CliSchemaRegistryLocator registry,
-        Optional<String> subject,
+        Optional<TopicNameTemplate> subject,
         Duration commitInterval,
         Duration maintenanceInterval,
         Optional<Adoption> adoption,
         boolean acceptsGaps,
         boolean isUntilEnd,
         Duration startTimeout) {
+
+    /** As for a consumer, a pattern matches no internal topic. */
+    public boolean matchesPattern(String topic) {
+        return !topic.startsWith("__")
+                && topicPattern.filter(pattern -> pattern.matcher(topic).matches()).isPresent();
+    }
+
+    /** Returns the name of a topic's table, without its namespace or directory. */
+    public String tableOf(String topic) {
+        return table.expand(topic, topicPattern);
+    }
+
+    public Optional<String> subjectOf(String topic) {
+        return subject.map(template -> template.expand(topic, topicPattern));
+    }
+
+    /** Throws unless each of these topics gets a valid table name, and one that no other of them gets. */
+    public void requireOwnTables(List<String> all) {
+        Map<String, String> topicsByTable = new HashMap<>();
+        for (String topic : all) {
+            String name = tableOf(topic);
+            if (name.matches("\\.{0,2}")) {
+                throw new CliFailure(CliFailure.USAGE, "--table gives topic " + topic + " the name '" + name + "'");
+            }
+            String other = topicsByTable.put(name, topic);
+            if (other != null) {
+                throw new CliFailure(
+                        CliFailure.USAGE,
+                        "--table gives both " + other + " and " + topic + " the table " + name
+                                + ", but a table has one topic");
+            }
+        }
+    }
 
     /** How buckets are reached. */
     public record Bucket(Optional<String> endpoint, Optional<String> region, String credentials) {}

@@ -45,14 +45,20 @@ public record IcebergTableDestination(Optional<String> url, Optional<String> cat
     /** Returns the default consumer group, which is the same for all workers with this destination. */
     String defaultGroup() {
         String identity = catalog.map(address -> address + " " + namespace).orElseGet(url::orElseThrow);
-        return GROUP_PREFIX
-                + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
-                        .toString()
-                        .substring(0, 8);
+        return GROUP_PREFIX + hashOf(identity);
     }
 
-    /** Returns a topic's table name in the catalog, or its location if there is no catalog. */
-    public String nameOf(String topic) {
-        return catalog.isPresent() ? namespace + "." + topic : url.orElseThrow() + "/" + topic;
+    /** Workers that name their tables differently write different tables, so they must not share their topics. */
+    String defaultGroup(TopicNameTemplate table) {
+        return table.equals(TopicNameTemplate.TOPIC) ? defaultGroup() : defaultGroup() + "-" + hashOf(table.text());
+    }
+
+    private static String hashOf(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString().substring(0, 8);
+    }
+
+    /** Returns a table's full name in the catalog, or its location if there is no catalog. */
+    public String nameOf(String table) {
+        return catalog.isPresent() ? namespace + "." + table : url.orElseThrow() + "/" + table;
     }
 }

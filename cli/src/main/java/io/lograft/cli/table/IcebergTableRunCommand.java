@@ -1,5 +1,7 @@
 package io.lograft.cli.table;
 
+import java.util.regex.Pattern;
+import java.util.HashMap;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
@@ -41,17 +43,42 @@ final class IcebergTableRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--topic",
-            required = true,
             arity = "1..*",
             split = ",",
             paramLabel = "TOPIC",
-            description = "The topics. Each gets a table of its name.")
-    private List<String> topics;
+            description = "The topics. Each gets a table.")
+    private List<String> topics = List.of();
+
+    @Option(
+            names = "--topic-pattern",
+            paramLabel = "REGEX",
+            description = "All topics whose whole name matches, also those that are created later.")
+    private Pattern topicPattern;
+
+    @Option(
+            names = "--table",
+            paramLabel = "TEMPLATE",
+            description = "The name of a topic's table. {topic} is the topic's name, {sql_topic} is that in lower case"
+                    + " with _ for . and -, and {1} to {9} are the pattern's groups. Default: {topic}.")
+    private String table = TopicNameTemplate.TOPIC.text();
+
+    @Option(
+            names = "--partition-by",
+            paramLabel = "FIELDS",
+            description = "The partitioning of new files, such as 'month(_timestamp), region, bucket(16, id)', or none."
+                    + " Default: the table's own, which is day(_timestamp) at first.")
+    private String partitioning;
+
+    @Option(
+            names = "--table-property",
+            paramLabel = "KEY=VALUE",
+            description = "Set a property of the tables, such as format-version=3. Repeat it for several.")
+    private Map<String, String> tableProperties = new HashMap<>();
 
     @Option(
             names = "--to",
             paramLabel = "DIR|URL",
-            description = "A directory, or s3://BUCKET/PREFIX. The table of topic T is at URL/T. Leave it out to let a"
+            description = "A directory, or s3://BUCKET/PREFIX. The table T is at URL/T. Leave it out to let a"
                     + " catalog choose.")
     private String to;
 
@@ -91,7 +118,8 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     @Option(
             names = "--subject",
             paramLabel = "SUBJECT",
-            description = "Decode values that have no schema id by the newest version of this subject.")
+            description = "Decode values that have no schema id by the newest version of this subject. It may have"
+                    + " the placeholders of --table.")
     private String subject;
 
     @Option(
@@ -153,24 +181,41 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     }
 
     private IcebergExportParameters job(Map<String, String> environment) {
+        require(!topics.isEmpty() || topicPattern != null, "--topic or --topic-pattern is missing");
         require(to != null || catalog != null, "--to is missing; name a directory or s3://BUCKET/PREFIX");
         require(
                 catalog != null || (namespace == null && catalogConfig == null),
                 "--namespace and --catalog-config need --catalog");
         require(commitInterval.isPositive(), "--commit-interval must be more than 0");
+        require(
+                tableProperties.keySet().stream().noneMatch(key -> key.startsWith("lograft.")),
+                "--table-property cannot set a property that begins with lograft., because the worker keeps those");
+        Optional<Pattern> pattern = Optional.ofNullable(topicPattern);
+        require(topicPattern == null || !topicPattern.pattern().isEmpty(), "--topic-pattern is empty");
+        TopicNameTemplate tableName = new TopicNameTemplate(table);
+        require(
+                tableName.literalPart().matches("[\\w.-]*"),
+                "--table may have letters, digits, '.', '_', '-', {topic}, {sql_topic} and {1} to {9}");
+        tableName.requireGroupsIn(pattern);
+        Optional<TopicNameTemplate> subjectName = Optional.ofNullable(subject).map(TopicNameTemplate::new);
+        subjectName.ifPresent(template -> template.requireGroupsIn(pattern));
         IcebergTableDestination destination =
                 IcebergTableDestination.of(to, catalog, Objects.requireNonNullElse(namespace, "lograft"));
         return new IcebergExportParameters(
                 topics.stream().distinct().toList(),
+                pattern,
                 destination,
+                tableName,
+                Optional.ofNullable(partitioning).map(TablePartitionField::parseAll),
+                Map.copyOf(tableProperties),
                 Optional.ofNullable(catalogConfig),
                 new IcebergExportParameters.Bucket(
                         first(endpoint, environment.get("AWS_ENDPOINT_URL_S3"), environment.get("AWS_ENDPOINT_URL")),
                         first(region, environment.get("AWS_REGION"), environment.get("AWS_DEFAULT_REGION")),
                         credentials),
-                Objects.requireNonNullElseGet(group, destination::defaultGroup),
+                Objects.requireNonNullElseGet(group, () -> destination.defaultGroup(tableName)),
                 new CliSchemaRegistryLocator(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
-                Optional.ofNullable(subject),
+                subjectName,
                 commitInterval,
                 upkeepInterval,
                 Optional.ofNullable(adoption),

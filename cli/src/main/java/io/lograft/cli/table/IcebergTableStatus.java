@@ -25,7 +25,7 @@ public record IcebergTableStatus(
 
     private static final int TABLE_CHARS_MAX = 200;
     private static final String MEMBER_PREFIX = "table:";
-    private static final int MEMBER_CHARS_MAX = 255;
+    private static final int MEMBER_CHARS_MAX = 249;
 
     public enum State {
         RUNNING,
@@ -88,11 +88,11 @@ public record IcebergTableStatus(
      */
     public static String clientIdFor(Collection<String> topics) {
         String all = MEMBER_PREFIX + String.join(",", topics) + ",";
-        return all.substring(0, all.lastIndexOf(',', MEMBER_CHARS_MAX));
+        return all.substring(0, Math.max(MEMBER_PREFIX.length(), all.lastIndexOf(',', MEMBER_CHARS_MAX)));
     }
 
     static List<String> topicsIn(String clientId) {
-        return clientId.startsWith(MEMBER_PREFIX)
+        return clientId.startsWith(MEMBER_PREFIX) && !clientId.equals(MEMBER_PREFIX)
                 ? List.of(clientId.substring(MEMBER_PREFIX.length()).split(",", -1))
                 : List.of();
     }

@@ -63,15 +63,12 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
-        Optional<String> wanted = Optional.ofNullable(group)
-                .or(() -> to == null && catalog == null
-                        ? Optional.empty()
-                        : Optional.of(IcebergTableDestination.of(to, catalog, namespace)
-                                .defaultGroup()));
+        String prefix = to == null && catalog == null
+                ? IcebergTableDestination.GROUP_PREFIX
+                : IcebergTableDestination.of(to, catalog, namespace).defaultGroup();
         List<Row> rows = cluster.admin().groups().list().stream()
                 .map(GroupListing::groupId)
-                .filter(id ->
-                        wanted.map(id::equals).orElseGet(() -> id.startsWith(IcebergTableDestination.GROUP_PREFIX)))
+                .filter(id -> group == null ? id.startsWith(prefix) : id.equals(group))
                 .flatMap(id -> rowsOf(cluster, cluster.admin().groups().describe(id)).stream())
                 .filter(row -> topics.isEmpty() || topics.contains(row.topic()))
                 .toList();

@@ -1,5 +1,8 @@
 package io.lograft.cli.table;
 
+import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupHeartbeatSizeValidator;
+import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +40,16 @@ class IcebergTableStatusTest {
 
         assertThat(IcebergTableStatus.topicsIn(IcebergTableStatus.clientIdFor(List.of("a", "b", longest))))
                 .containsExactly("a", "b");
-        assertThat(IcebergTableStatus.clientIdFor(List.of(longest, "a"))).hasSize(255);
+        assertThat(IcebergTableStatus.topicsIn(IcebergTableStatus.clientIdFor(List.of(longest, "a")))).isEmpty();
+    }
+
+    @Test
+    void theBrokerAcceptsTheClientIdOfAnyTopics() {
+        for (int length = 1; length <= 249; length++) {
+            String clientId = IcebergTableStatus.clientIdFor(Collections.nCopies(300, "t".repeat(length)));
+
+            assertThat(GroupHeartbeatSizeValidator.ofIdentity(new GroupMemberIdentity("m", "", clientId, ""))).isEmpty();
+        }
     }
 
     @Test

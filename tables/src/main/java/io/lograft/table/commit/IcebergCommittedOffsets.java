@@ -1,5 +1,8 @@
 package io.lograft.table.commit;
 
+import java.util.List;
+import java.util.ArrayList;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -11,22 +14,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The offsets up to which a topic's records are committed to an Iceberg table. They are stored in the table as JSON,
- * with an offset and a leader epoch for each partition:
+ * The offsets up to which a topic's records are committed to an Iceberg table. Every snapshot stores them, so the JSON
+ * is short: one word for each partition from 0 on, which has the leader epoch only where that changes.
  *
- * <pre>{"version":1,"cluster":"…","topic":"…","errorRows":0,"offsets":{"0":[150,3],"1":[0,-1]}}</pre>
+ * <pre>{"version":2,"cluster":"…","topic":"…","errorRows":0,"offsets":"150:3 98 0:-1"}</pre>
+ *
+ * <p>Version 1 is still read. It has {@code "offsets":{"0":[150,3],"1":[98,3],"2":[0,-1]}}.
  *
  * @param marks the offset and leader epoch of each partition; empty until the first commit
  * @param errorRows how many of the rows have an error
  * @param former the last offsets in the table's earlier source topics, by topic id, the oldest first. A restore may
- *     bring such a topic back. These offsets are stored as {@code "former":{"…":{"0":[150,3]}}}
+ *     bring such a topic back. These offsets are stored as {@code "former":{"…":"150:3"}}
  */
 public record IcebergCommittedOffsets(
         TableSourceTopicId origin,
         Map<Integer, TableSourceOffset> marks,
         long errorRows,
         Map<String, Map<Integer, TableSourceOffset>> former) {
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int FORMER_MAX = 20;
 
     public IcebergCommittedOffsets {
@@ -74,47 +79,67 @@ public record IcebergCommittedOffsets(
         json.addProperty("cluster", origin.clusterId());
         json.addProperty("topic", origin.topicId());
         json.addProperty("errorRows", errorRows);
-        json.add("offsets", encoded(marks));
+        json.addProperty("offsets", encoded(marks));
         if (!former.isEmpty()) {
             JsonObject topics = new JsonObject();
-            former.forEach((id, last) -> topics.add(id, encoded(last)));
+            former.forEach((id, last) -> topics.addProperty(id, encoded(last)));
             json.add("former", topics);
         }
         return json.toString();
     }
 
-    private static JsonObject encoded(Map<Integer, TableSourceOffset> marks) {
-        JsonObject offsets = new JsonObject();
-        new TreeMap<>(marks).forEach((partition, mark) -> {
-            JsonArray pair = new JsonArray();
-            pair.add(mark.offset());
-            pair.add(mark.epoch());
-            offsets.add(partition.toString(), pair);
-        });
-        return offsets;
+    private static String encoded(Map<Integer, TableSourceOffset> marks) {
+        List<String> words = new ArrayList<>();
+        int epoch = 0;
+        for (Map.Entry<Integer, TableSourceOffset> entry : new TreeMap<>(marks).entrySet()) {
+            TableSourceOffset mark = entry.getValue();
+            // A partition without an offset has an empty word.
+            words.addAll(Collections.nCopies(entry.getKey() - words.size(), ""));
+            words.add(mark.offset() + (mark.epoch() == epoch ? "" : ":" + mark.epoch()));
+            epoch = mark.epoch();
+        }
+        return String.join(" ", words);
     }
 
     /** Throws an unchecked exception for any other text, and for the position of a later version. */
     public static IcebergCommittedOffsets decode(String text) {
         JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-        if (json.get("version").getAsInt() != VERSION) {
+        if (json.get("version").getAsInt() > VERSION) {
             throw new IllegalArgumentException("a later version of Lograft has written it");
         }
         Map<String, Map<Integer, TableSourceOffset>> former = new LinkedHashMap<>();
         if (json.has("former")) {
             json.getAsJsonObject("former")
                     .asMap()
-                    .forEach((id, last) -> former.put(id, decodeMarks(last.getAsJsonObject())));
+                    .forEach((id, last) -> former.put(id, decodeMarks(last)));
         }
         return new IcebergCommittedOffsets(
                 new TableSourceTopicId(
                         json.get("cluster").getAsString(), json.get("topic").getAsString()),
-                decodeMarks(json.getAsJsonObject("offsets")),
+                decodeMarks(json.get("offsets")),
                 json.get("errorRows").getAsLong(),
                 former);
     }
 
-    private static Map<Integer, TableSourceOffset> decodeMarks(JsonObject offsets) {
+    private static Map<Integer, TableSourceOffset> decodeMarks(JsonElement offsets) {
+        return offsets.isJsonObject() ? decodePairs(offsets.getAsJsonObject()) : decodeWords(offsets.getAsString());
+    }
+
+    private static Map<Integer, TableSourceOffset> decodeWords(String offsets) {
+        Map<Integer, TableSourceOffset> marks = new HashMap<>();
+        String[] words = offsets.split(" ", -1);
+        int epoch = 0;
+        for (int partition = 0; partition < words.length; partition++) {
+            if (!words[partition].isEmpty()) {
+                String[] parts = words[partition].split(":", 2);
+                epoch = parts.length == 2 ? Integer.parseInt(parts[1]) : epoch;
+                marks.put(partition, new TableSourceOffset(Long.parseLong(parts[0]), epoch));
+            }
+        }
+        return marks;
+    }
+
+    private static Map<Integer, TableSourceOffset> decodePairs(JsonObject offsets) {
         Map<Integer, TableSourceOffset> marks = new HashMap<>();
         offsets.asMap().forEach((partition, value) -> {
             JsonArray pair = value.getAsJsonArray();

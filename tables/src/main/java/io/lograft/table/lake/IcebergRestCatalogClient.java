@@ -1,5 +1,6 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.exceptions.RESTException;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.TableSourceTopicId;
@@ -18,11 +19,12 @@ import org.apache.iceberg.rest.RESTUtil;
 
 /** Loads or creates a table in an Iceberg REST catalog. It ignores the catalog's settings for file access. */
 public final class IcebergRestCatalogClient implements IcebergTableCatalog {
-    /** By default Iceberg's client waits without a limit, retries for half a minute, and reports each commit. */
+    /** By default Iceberg's client waits without a limit, retries for half a minute, reports each commit, and keeps the metadata of tables in memory. */
     private static final Map<String, String> DEFAULTS = Map.of(
             "rest.client.connection-timeout-ms", "10000",
             "rest.client.socket-timeout-ms", "30000",
             "rest.client.max-retries", "1",
+            "rest-table-cache.max-entries", "0",
             "rest-metrics-reporting-enabled", "false");
 
     private final SessionContext session = SessionContext.createEmpty();
@@ -35,21 +37,36 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
     private RESTSessionCatalog catalog;
 
     public IcebergRestCatalogClient(
-            TableFileStore store, IcebergTableDestination destination, String topic, Map<String, String> config) {
+            TableFileStore store, IcebergTableDestination destination, String table, Map<String, String> config) {
         this.files = new IcebergFileIo(store);
         this.destination = destination;
-        this.name = TableIdentifier.of(Namespace.of(destination.namespace().split("\\.", -1)), topic);
+        this.name = TableIdentifier.of(Namespace.of(destination.namespace().split("\\.", -1)), table);
         properties.putAll(config);
         properties.put("uri", destination.catalog().orElseThrow());
     }
 
+    /** Iceberg's client stops renewing its token after one failure. So a rejected token leads to a new sign-in. */
     @Override
     public IcebergTable load(TableSourceTopicId origin) throws IOException {
+        boolean wasConnected = catalog != null;
+        try {
+            return loadOrCreate(origin);
+        } catch (RESTException failed) {
+            // Catalogs answer an expired token with 401, 403 or 419.
+            close();
+            if (!wasConnected) {
+                throw failed;
+            }
+            return loadOrCreate(origin);
+        }
+    }
+
+    private IcebergTable loadOrCreate(TableSourceTopicId origin) throws IOException {
         connect();
         try {
-            return new IcebergTable(catalog.loadTable(session, name), files);
+            return new IcebergTable(catalog.loadTable(session, name), files, origin);
         } catch (NoSuchTableException | NoSuchNamespaceException missing) {
-            return new IcebergTable(create(origin), files);
+            return new IcebergTable(create(origin), files, origin);
         }
     }
 
@@ -82,14 +99,15 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
                 .withLocation(
                         destination.url().map(url -> url + "/" + name.name()).orElse(null))
                 .withProperties(IcebergTable.firstProperties(origin))
-                .withProperty("write.metadata.delete-after-commit.enabled", "true")
                 .create();
     }
 
     @Override
     public void close() throws IOException {
-        if (catalog != null) {
-            catalog.close();
+        RESTSessionCatalog closing = catalog;
+        catalog = null;
+        if (closing != null) {
+            closing.close();
         }
     }
 }

@@ -1,16 +1,18 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.util.StructLikeMap;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.StructLike;
+import org.apache.iceberg.MetadataColumns;
+import java.util.concurrent.Semaphore;
+import java.time.Duration;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;
@@ -28,27 +30,32 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Merges the small data files that workers have written to an Iceberg table. It skips files from which another program
- * has deleted rows.
+ * has deleted rows, and files with an earlier partitioning.
  */
 final class IcebergSmallFileMerger {
     private static final Logger LOG = LoggerFactory.getLogger(IcebergSmallFileMerger.class);
 
-    /** The limit for one merge. No records are written meanwhile, so the rest waits for the next one. */
+    /** The limit for one merge. The table gets no records meanwhile, so the rest waits for the next one. */
     private static final long BYTES_MAX = 256 << 20;
 
     private static final int CANDIDATES_MAX = 20_000;
 
+    /** A partition that has got no file for this long is unlikely to get more. */
+    private static final Duration SETTLED_AGE = Duration.ofDays(1);
+
     private final IcebergTable lake;
     private final Table table;
     private final InstantSource clock;
+    private final Semaphore writers;
 
-    IcebergSmallFileMerger(IcebergTable lake, InstantSource clock) {
+    IcebergSmallFileMerger(IcebergTable lake, InstantSource clock, Semaphore writers) {
         this.lake = lake;
         this.table = lake.iceberg();
         this.clock = clock;
+        this.writers = writers;
     }
 
-    void run() throws IOException {
+    void run() throws IOException, InterruptedException {
         if (table.currentSnapshot() == null) {
             return;
         }
@@ -58,7 +65,12 @@ final class IcebergSmallFileMerger {
         long bytes = 0;
         for (List<DataFile> group : groups()) {
             if (bytes < BYTES_MAX) {
-                written.addAll(rewrite(group));
+                writers.acquire();
+                try {
+                    written.addAll(rewrite(group));
+                } finally {
+                    writers.release();
+                }
                 replaced.addAll(group);
                 bytes += group.stream().mapToLong(DataFile::fileSizeInBytes).sum();
             }
@@ -76,8 +88,8 @@ final class IcebergSmallFileMerger {
     }
 
     private List<List<DataFile>> groups() throws IOException {
-        int spec = lake.byDay().specId();
-        Map<Integer, List<DataFile>> byDay = new HashMap<>();
+        int spec = table.spec().specId();
+        Map<StructLike, List<DataFile>> byPartition = StructLikeMap.create(table.spec().partitionType());
         int count = 0;
         try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
             for (FileScanTask task : tasks) {
@@ -87,28 +99,37 @@ final class IcebergSmallFileMerger {
                         && task.deletes().isEmpty()
                         && IcebergDataFileName.of(file.location()).isPresent()
                         && count++ < CANDIDATES_MAX) {
-                    byDay.computeIfAbsent(dayOf(file), first -> new ArrayList<>())
+                    byPartition.computeIfAbsent(file.partition(), first -> new ArrayList<>())
                             .add(file);
                 }
             }
         }
-        Integer today =
-                (int) LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toEpochDay();
         List<List<DataFile>> groups = new ArrayList<>();
-        byDay.forEach((day, files) -> groups.addAll(
-                IcebergFileMergePolicy.groups(files, DataFile::fileSizeInBytes, !Objects.equals(day, today))));
+        for (List<DataFile> files : byPartition.values()) {
+            boolean isSettled = files.stream()
+                    .allMatch(file -> IcebergDataFileName.of(file.location())
+                            .orElseThrow()
+                            .isOlderThan(SETTLED_AGE, clock.instant()));
+            groups.addAll(IcebergFileMergePolicy.groups(files, DataFile::fileSizeInBytes, isSettled));
+        }
         groups.sort(Comparator.comparingInt(group -> -group.size()));
         return groups;
     }
 
     private List<DataFile> rewrite(List<DataFile> group) throws IOException {
-        Schema schema = table.schema();
-        DayPartitionParquetWriter writer = lake.writerOf(dayOf(group.getFirst()), clock.instant());
+        // From format version 3 on, a row keeps its id and the number of the commit that wrote it.
+        Schema schema = TableUtil.supportsRowLineage(table)
+                ? MetadataColumns.schemaWithRowLineage(table.schema())
+                : table.schema();
+        IcebergPartitionWriter writer = new IcebergPartitionWriter(
+                table, () -> schema, table.spec(), group.getFirst().partition(), clock.instant());
         // The names begin with the time. Rows in that order keep the ranges of row groups narrow.
-        for (String url : group.stream().map(DataFile::location).sorted().toList()) {
-            try (CloseableIterable<Record> rows = Parquet.read(table.io().newInputFile(url))
+        for (DataFile file : group.stream()
+                .sorted(Comparator.comparing(each -> IcebergDataFileName.lastPartOf(each.location())))
+                .toList()) {
+            try (CloseableIterable<Record> rows = Parquet.read(table.io().newInputFile(file.location()))
                     .project(schema)
-                    .createReaderFunc(stored -> GenericParquetReaders.buildReader(schema, stored))
+                    .createReaderFunc(stored -> GenericParquetReaders.buildReader(schema, stored, lineageOf(file)))
                     .build()) {
                 for (Record row : rows) {
                     writer.write(row);
@@ -128,14 +149,21 @@ final class IcebergSmallFileMerger {
         written.forEach(rewrite::addFile);
         rewrite.set(IcebergTable.POSITION, position.encoded())
                 .validateWith(
-                        ancestors -> IcebergTable.positionOf(change.table()).equals(position))
+                        ancestors -> lake.positionOf(change.table()).equals(position))
                 .commit();
         change.commitTransaction();
         lake.files().deleteRequested();
     }
 
-    private static Integer dayOf(DataFile file) {
-        return file.partition().get(0, Integer.class);
+    /** What the rows of a file inherit, unless the file stores their lineage. */
+    private static Map<Integer, Long> lineageOf(DataFile file) {
+        return file.firstRowId() == null
+                ? Map.of()
+                : Map.of(
+                        MetadataColumns.ROW_ID.fieldId(),
+                        file.firstRowId(),
+                        MetadataColumns.LAST_UPDATED_SEQUENCE_NUMBER.fieldId(),
+                        file.dataSequenceNumber());
     }
 
     private static long rowsOf(List<DataFile> files) {

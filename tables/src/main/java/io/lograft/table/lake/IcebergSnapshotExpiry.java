@@ -5,25 +5,39 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.ReachableFileUtil;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.util.PropertyUtil;
 
 /**
- * Expires an Iceberg table's old snapshots, and deletes their manifests. Their data files are left to
- * {@link IcebergOrphanFileCleaner}.
+ * Expires an Iceberg table's old snapshots, and deletes the files that only they had, whichever program wrote them.
+ *
+ * <p>Iceberg chooses the snapshots, but its own cleanup does not serve. It reads all snapshots that stay. For a table
+ * without branches it also keeps erased rows until the snapshot that erased them expires, and deletes manifests that
+ * are in use if a read fails.
  */
 final class IcebergSnapshotExpiry {
     static final Duration USUAL_AGE = Duration.ofDays(1);
 
-    /** Each commit rewrites the list of snapshots, and a backfill commits every few seconds. */
-    private static final int SNAPSHOTS_MAX = 2_000;
+    /** Each commit rewrites the list of snapshots, and each snapshot has the offsets of all partitions. */
+    static final long SNAPSHOT_BYTES_MAX = 512 << 10;
+
+    /** What a snapshot takes in the metadata beside its summary and its path, with its entry in the snapshot log. */
+    private static final int SNAPSHOT_FIXED_BYTES = 250;
 
     /** Snapshots are kept at least this long, because running queries may still read them. */
     private static final Duration AGE_MIN = Duration.ofHours(1);
+
+    /** When a snapshot was committed, and what it takes in the table's metadata. */
+    record Entry(long timeMs, long bytes) {}
 
     private IcebergSnapshotExpiry() {}
 
@@ -31,17 +45,46 @@ final class IcebergSnapshotExpiry {
         Table table = lake.iceberg();
         ExpireSnapshots expiry = table.expireSnapshots()
                 .expireOlderThan(keptFromMs(table, now))
-                .cleanupLevel(ExpireSnapshots.CleanupLevel.METADATA_ONLY);
+                .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE);
         List<Snapshot> expired = expiry.apply();
         if (expired.isEmpty()) {
             return;
         }
-        lake.files().cancelDeletions();
+        // Everything is read before the commit. After it, no program could find these files again.
+        IcebergDeletionCandidates freed = new IcebergDeletionCandidates(lake);
+        ReachableFileUtil.statisticsFilesLocations(table).forEach(freed::add);
+        for (Snapshot snapshot : expired) {
+            freed.addFilesOf(snapshot);
+        }
+        keepWhatStays(table, expired, freed);
         expiry.commit();
         // A catalog may confirm a commit and lose it.
         table.refresh();
         if (expired.stream().allMatch(snapshot -> table.snapshot(snapshot.snapshotId()) == null)) {
-            lake.files().deleteRequested();
+            keepWhatStays(table, expired, freed);
+            ReachableFileUtil.statisticsFilesLocations(table).forEach(freed::keep);
+            freed.delete();
+        }
+    }
+
+    /**
+     * A worker's snapshot has only files of its parent, and new ones. So it need not be read if its parent stays, and
+     * if it is newer than all that expire. That usually leaves one snapshot to read, however many stay.
+     */
+    private static void keepWhatStays(Table table, List<Snapshot> expired, IcebergDeletionCandidates freed)
+            throws IOException {
+        Set<Long> expiredIds = expired.stream().map(Snapshot::snapshotId).collect(Collectors.toSet());
+        long lastExpired = expired.stream().mapToLong(Snapshot::sequenceNumber).max().orElseThrow();
+        for (Snapshot snapshot : table.snapshots()) {
+            Long parent = snapshot.parentId();
+            boolean isCoveredByParent = summaryOf(snapshot).containsKey(IcebergTable.POSITION)
+                    && snapshot.sequenceNumber() > lastExpired
+                    && parent != null
+                    && table.snapshot(parent) != null
+                    && !expiredIds.contains(parent);
+            if (!expiredIds.contains(snapshot.snapshotId()) && !isCoveredByParent) {
+                freed.keepFilesOf(snapshot);
+            }
         }
     }
 
@@ -54,25 +97,43 @@ final class IcebergSnapshotExpiry {
         }
         return keptFromMs(
                 StreamSupport.stream(table.snapshots().spliterator(), false)
-                        .map(Snapshot::timestampMillis)
+                        .map(snapshot -> new Entry(snapshot.timestampMillis(), bytesOf(snapshot)))
                         .toList(),
                 now);
     }
 
-    /** Returns the expiry cutoff for a table with the default snapshot age, given the times of all snapshots. */
-    static long keptFromMs(List<Long> timesMs, Instant now) {
-        long byAge = now.minus(USUAL_AGE).toEpochMilli();
-        long byCount = timesMs.stream()
-                .sorted(Comparator.reverseOrder())
-                .skip(SNAPSHOTS_MAX)
-                .findFirst()
-                .orElse(byAge);
+    /** Returns the expiry cutoff for a table with the default snapshot age. */
+    static long keptFromMs(List<Entry> snapshots, Instant now) {
+        long keptFromMs = now.minus(USUAL_AGE).toEpochMilli();
+        long bytes = 0;
+        for (Entry snapshot : snapshots.stream()
+                .sorted(Comparator.comparingLong(Entry::timeMs).reversed())
+                .toList()) {
+            bytes += snapshot.bytes();
+            if (bytes > SNAPSHOT_BYTES_MAX) {
+                keptFromMs = Math.max(keptFromMs, snapshot.timeMs() + 1);
+            }
+        }
         // The snapshot that was current then may itself be much older, if the table is seldom written.
         long queriedSinceMs = now.minus(AGE_MIN).toEpochMilli();
-        long byQueries = timesMs.stream()
+        long byQueries = snapshots.stream()
+                .mapToLong(Entry::timeMs)
                 .filter(timeMs -> timeMs <= queriedSinceMs)
-                .max(Comparator.naturalOrder())
+                .max()
                 .orElse(queriedSinceMs);
-        return Math.min(Math.max(byCount, byAge), byQueries);
+        return Math.min(keptFromMs, byQueries);
+    }
+
+    /** Estimates what a snapshot takes in the JSON of the table's metadata. */
+    static long bytesOf(Snapshot snapshot) {
+        return SNAPSHOT_FIXED_BYTES
+                + Objects.toString(snapshot.manifestListLocation(), "").length()
+                + summaryOf(snapshot).entrySet().stream()
+                        .mapToLong(entry -> entry.getKey().length() + entry.getValue().length() + "'':'',".length())
+                        .sum();
+    }
+
+    private static Map<String, String> summaryOf(Snapshot snapshot) {
+        return Objects.requireNonNullElse(snapshot.summary(), Map.of());
     }
 }

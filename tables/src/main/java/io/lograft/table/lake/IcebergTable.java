@@ -1,7 +1,8 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.StructLike;
+import java.util.HashMap;
 import io.lograft.table.column.IcebergColumnChange;
-import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
@@ -30,7 +31,7 @@ import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
- * An Iceberg table that a topic is exported to, as loaded for one round of writing. It commits data files atomically
+ * An Iceberg table that a topic is exported to, as loaded for one step of a round. It commits data files atomically
  * with the table's position: the topic offsets up to which records are exported.
  *
  * <p>Each commit stores the position twice. The copy in the Iceberg snapshot is rolled back together with the table.
@@ -43,24 +44,34 @@ public final class IcebergTable {
 
     private static final int NOTES_MAX = 200;
 
+    /** The properties of a new table. A table that its owner has created gets those that it lacks. */
+    static final Map<String, String> DEFAULTS = Map.of(
+            TableProperties.MAX_SNAPSHOT_AGE_MS,
+            Long.toString(IcebergSnapshotExpiry.USUAL_AGE.toMillis()),
+            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED,
+            "true");
+
+    /** About what a column takes in the JSON of one schema. */
+    private static final int COLUMN_BYTES = 100;
+
     private final Table table;
     private final IcebergFileIo files;
     private final UUID id;
+    private final TableSourceTopicId origin;
 
-    IcebergTable(Table table, IcebergFileIo files) {
+    /** An empty table that no worker has written yet begins with the topic {@code origin}. */
+    IcebergTable(Table table, IcebergFileIo files, TableSourceTopicId origin) {
         this.table = table;
         this.files = files;
         this.id = table.uuid();
+        this.origin = origin;
     }
 
     static Map<String, String> firstProperties(TableSourceTopicId origin) {
-        return Map.of(
-                POSITION,
-                IcebergCommittedOffsets.ofNewTable(origin).encoded(),
-                TableProperties.FORMAT_VERSION,
-                "2",
-                TableProperties.MAX_SNAPSHOT_AGE_MS,
-                Long.toString(IcebergSnapshotExpiry.USUAL_AGE.toMillis()));
+        Map<String, String> properties = new HashMap<>(DEFAULTS);
+        properties.put(POSITION, IcebergCommittedOffsets.ofNewTable(origin).encoded());
+        properties.put(TableProperties.FORMAT_VERSION, "2");
+        return properties;
     }
 
     Table iceberg() {
@@ -80,19 +91,28 @@ public final class IcebergTable {
         return position();
     }
 
-    static IcebergCommittedOffsets positionOf(Table table) {
+    IcebergCommittedOffsets positionOf(Table table) {
         String text = StreamSupport.stream(SnapshotUtil.currentAncestors(table).spliterator(), false)
                 .flatMap(snapshot -> Stream.ofNullable(snapshot.summary()))
                 .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
                 .findFirst()
                 .or(() -> positionInProperties(table))
+                .or(() -> isEmpty(table)
+                        ? Optional.of(IcebergCommittedOffsets.ofNewTable(origin).encoded())
+                        : Optional.empty())
                 .orElseThrow(() -> new IllegalStateException(
-                        "the table exists, but no worker has written it; choose another destination"));
+                        "the table has rows, but no worker has written it; choose another destination"));
         try {
             return IcebergCommittedOffsets.decode(text);
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
         }
+    }
+
+    private static boolean isEmpty(Table table) {
+        Snapshot current = table.currentSnapshot();
+        return current == null
+                || (current.summary() != null && "0".equals(current.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP)));
     }
 
     /** The property has the position of the last commit, which is wrong if the table was rolled back to before that. */
@@ -152,24 +172,26 @@ public final class IcebergTable {
         update.commit();
     }
 
-    /** Returns a writer for a day since 1970, which is null for rows without a timestamp. */
-    public DayPartitionParquetWriter writerOf(Integer day, Instant now) {
-        return new DayPartitionParquetWriter(table, byDay(), day, now);
+    /** Estimates the size of the table's metadata as JSON, which every load reads and every commit rewrites. */
+    public long metadataBytes() {
+        long bytes = (long) table.schemas().size() * columnCount() * COLUMN_BYTES;
+        for (Map.Entry<String, String> property : table.properties().entrySet()) {
+            bytes += property.getKey().length() + property.getValue().length();
+        }
+        for (Snapshot snapshot : table.snapshots()) {
+            bytes += IcebergSnapshotExpiry.bytesOf(snapshot);
+        }
+        return bytes;
     }
 
-    /**
-     * Returns the partition spec by day. It stays valid for new files even if the table's partitioning has been
-     * changed.
-     */
-    PartitionSpec byDay() {
-        return table.specs().values().stream()
-                .filter(spec -> spec.fields().size() == 1
-                        && spec.fields().getFirst().transform().toString().equals("day")
-                        && IcebergMetadataColumns.TIMESTAMP.equals(
-                                schema().findColumnName(spec.fields().getFirst().sourceId())))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "the table is no longer partitioned by the day of " + IcebergMetadataColumns.TIMESTAMP));
+    /** The partitioning of new files. */
+    public PartitionSpec spec() {
+        return table.spec();
+    }
+
+    /** Returns a writer of the rows of one partition. */
+    public IcebergPartitionWriter writerOf(PartitionSpec spec, StructLike partition, Instant now) {
+        return new IcebergPartitionWriter(table, table::schema, spec, partition, now);
     }
 
     /**

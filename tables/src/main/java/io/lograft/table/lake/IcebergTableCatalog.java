@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /** Loads or creates the Iceberg table of one topic. */
 public interface IcebergTableCatalog extends Closeable {
-    /** Loads the current table, and creates it for this topic if it does not exist. */
+    /** Loads the current table, and creates it for this topic if it does not exist. The catalog keeps no metadata. */
     IcebergTable load(TableSourceTopicId origin) throws IOException;
 
     @Override

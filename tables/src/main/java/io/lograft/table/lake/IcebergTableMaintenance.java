@@ -1,9 +1,9 @@
 package io.lograft.table.lake;
 
+import java.util.concurrent.Semaphore;
 import java.io.IOException;
 import java.time.InstantSource;
 import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.util.PropertyUtil;
 
 /**
@@ -13,14 +13,17 @@ import org.apache.iceberg.util.PropertyUtil;
 public final class IcebergTableMaintenance {
     private IcebergTableMaintenance() {}
 
-    public static void run(IcebergTable table, InstantSource clock) throws IOException {
-        // From version 3 on, a rewrite has to carry the ids of rows over.
-        if (TableUtil.formatVersion(table.iceberg()) <= 2) {
-            new IcebergSmallFileMerger(table, clock).run();
-        }
-        if (PropertyUtil.propertyAsBoolean(table.iceberg().properties(), TableProperties.GC_ENABLED, true)) {
-            IcebergSnapshotExpiry.run(table, clock.instant());
-            new IcebergOrphanFileCleaner(table).run(clock.instant());
+    /** Holds one of the {@code writers} permits while it merges a group of files, and at no other time. */
+    public static void run(IcebergTable table, InstantSource clock, Semaphore writers)
+            throws IOException, InterruptedException {
+        try {
+            new IcebergSmallFileMerger(table, clock, writers).run();
+        } finally {
+            // A file that cannot be merged must not let the metadata grow.
+            if (PropertyUtil.propertyAsBoolean(table.iceberg().properties(), TableProperties.GC_ENABLED, true)) {
+                IcebergSnapshotExpiry.run(table, clock.instant());
+                new IcebergOrphanFileCleaner(table).run(clock.instant());
+            }
         }
     }
 }

@@ -36,6 +36,7 @@ public final class LocalTableFileStore implements TableFileStore {
         Path tempFile = tempFileOf(file);
         try {
             fill(tempFile, parts);
+            Files.deleteIfExists(checksumOf(file));
             Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(tempFile);
@@ -109,6 +110,12 @@ public final class LocalTableFileStore implements TableFileStore {
     @Override
     public void delete(String url) throws IOException {
         Files.deleteIfExists(pathOf(url));
+        Files.deleteIfExists(checksumOf(pathOf(url)));
+    }
+
+    /** Hadoop stores a checksum beside each local file that it writes, and refuses the file if that is out of date. */
+    private static Path checksumOf(Path file) {
+        return file.resolveSibling("." + file.getFileName() + ".crc");
     }
 
     private static Path pathOf(String url) throws IOException {

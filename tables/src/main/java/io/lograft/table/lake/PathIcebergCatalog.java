@@ -8,18 +8,19 @@ import org.apache.iceberg.TableMetadata;
 
 /** Loads or creates an Iceberg table by its location alone, without a catalog service. */
 public final class PathIcebergCatalog implements IcebergTableCatalog {
-    private final IcebergFileIo files;
-    private final IcebergPathTableOperations versions;
+    private final TableFileStore store;
     private final String location;
+    private boolean isFenceTested;
 
     public PathIcebergCatalog(TableFileStore store, String location) {
-        this.files = new IcebergFileIo(store);
-        this.versions = new IcebergPathTableOperations(files, location);
+        this.store = store;
         this.location = location;
     }
 
     @Override
     public IcebergTable load(TableSourceTopicId origin) throws IOException {
+        IcebergFileIo files = new IcebergFileIo(store);
+        IcebergPathTableOperations versions = new IcebergPathTableOperations(files, location);
         if (versions.refresh() == null) {
             versions.commit(
                     null,
@@ -29,12 +30,16 @@ public final class PathIcebergCatalog implements IcebergTableCatalog {
                             location,
                             IcebergTable.firstProperties(origin)));
         }
-        String written = versions.current().location();
         // Iceberg's metadata has absolute paths, so a copy would expire and delete the files of its original.
-        if (!written.equals(location)) {
-            throw new IOException("the table at " + location + " was written at " + written
+        if (!versions.isAtItsLocation()) {
+            throw new IOException("the table at " + location + " was written at " + versions.current().location()
                     + ", and an Iceberg table cannot be moved; use that location, or an empty one");
         }
-        return new IcebergTable(new BaseTable(versions, location), files);
+        versions.repairHint();
+        if (!isFenceTested) {
+            versions.requireFencing();
+            isFenceTested = true;
+        }
+        return new IcebergTable(new BaseTable(versions, location), files, origin);
     }
 }

@@ -32,10 +32,25 @@ class TableCommitCoreTest {
 
     @Test
     void theStoredFormIsFixed() {
-        String text = "{\"version\":1,\"cluster\":\"c\",\"topic\":\"t\",\"errorRows\":2,\"offsets\":{\"0\":[150,3]}}";
+        String text = "{'version':2,'cluster':'c','topic':'t','errorRows':2,'offsets':'150:3 98  0:-1 7:0'}"
+                .replace('\'', '"');
+        IcebergCommittedOffsets position = new IcebergCommittedOffsets(
+                ORIGIN,
+                Map.of(0, MARK, 1, new TableSourceOffset(98, 3), 3, TableSourceOffset.at(0), 4, new TableSourceOffset(7, 0)),
+                2);
 
-        assertThat(STORED.encoded()).isEqualTo(text);
-        assertThat(IcebergCommittedOffsets.decode(text)).isEqualTo(STORED);
+        assertThat(position.encoded()).isEqualTo(text);
+        assertThat(IcebergCommittedOffsets.decode(text)).isEqualTo(position);
+    }
+
+    @Test
+    void theStoredFormOfTheFirstReleaseIsRead() {
+        String text = "{'version':1,'cluster':'c','topic':'t','errorRows':2,'offsets':{'0':[150,3]},'former':{'u':{'0':[9,-1]}}}"
+                .replace('\'', '"');
+
+        assertThat(IcebergCommittedOffsets.decode(text))
+                .isEqualTo(new IcebergCommittedOffsets(
+                        ORIGIN, STORED.marks(), 2, Map.of("u", Map.of(0, TableSourceOffset.at(9)))));
     }
 
     @Test

@@ -1,11 +1,22 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.data.parquet.GenericParquetReaders;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.DataFiles;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.stream.Stream;
+import java.util.concurrent.Semaphore;
 import static io.lograft.table.lake.TestLake.NOW;
 import static io.lograft.table.lake.TestLake.appendUpTo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,14 +38,14 @@ class IcebergTableMaintenanceTest {
     private final TestLake lake = new TestLake();
 
     @BeforeEach
-    void writeThreeFiles() throws IOException {
+    void writeThreeFiles() throws Exception {
         for (int end = 1; end <= 3; end++) {
             appendUpTo(lake.load(), end);
         }
     }
 
-    private void upkeepAt(Instant now) throws IOException {
-        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(now));
+    private void upkeepAt(Instant now) throws Exception {
+        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(now), new Semaphore(1));
     }
 
     private List<String> stored(String suffix) {
@@ -42,7 +53,7 @@ class IcebergTableMaintenanceTest {
     }
 
     @Test
-    void smallFilesAreMergedAndDeletedOnlyAfterTheirSnapshots() throws IOException {
+    void smallFilesAreMergedAndDeletedOnlyAfterTheirSnapshots() throws Exception {
         upkeepAt(NOW.plus(Duration.ofDays(4)));
         assertThat(lake.dataFiles()).hasSize(1);
         assertThat(stored(".parquet")).hasSize(4);
@@ -62,15 +73,17 @@ class IcebergTableMaintenanceTest {
     @Test
     void aSnapshotThatHasJustBeenReplacedStaysForRunningQueries() {
         long lastWeekMs = NOW.minus(Duration.ofDays(7)).toEpochMilli();
-        List<Long> timesMs = List.of(lastWeekMs - 1, lastWeekMs, NOW.toEpochMilli());
+        List<IcebergSnapshotExpiry.Entry> snapshots = Stream.of(lastWeekMs - 1, lastWeekMs, NOW.toEpochMilli())
+                .map(timeMs -> new IcebergSnapshotExpiry.Entry(timeMs, 1))
+                .toList();
 
-        assertThat(IcebergSnapshotExpiry.keptFromMs(timesMs, NOW)).isEqualTo(lastWeekMs);
-        assertThat(IcebergSnapshotExpiry.keptFromMs(timesMs, NOW.plus(Duration.ofHours(2))))
+        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW)).isEqualTo(lastWeekMs);
+        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW.plus(Duration.ofHours(2))))
                 .isGreaterThan(lastWeekMs);
     }
 
     @Test
-    void aWriterThatSleptThroughTheUpkeepIsStillRefused() throws IOException {
+    void aWriterThatSleptThroughTheUpkeepIsStillRefused() throws Exception {
         IcebergTable sleeper = lake.load();
         appendUpTo(lake.load(), 4);
         upkeepAt(NOW);
@@ -80,18 +93,18 @@ class IcebergTableMaintenanceTest {
     }
 
     @Test
-    void theSecondOfTwoMergesIsRefused() throws IOException {
+    void theSecondOfTwoMergesIsRefused() throws Exception {
         IcebergTable rival = lake.load();
         upkeepAt(NOW);
 
-        IcebergTableMaintenance.run(rival, InstantSource.fixed(NOW));
+        IcebergTableMaintenance.run(rival, InstantSource.fixed(NOW), new Semaphore(1));
 
         assertThat(lake.dataFiles()).hasSize(1);
         assertThat(lake.offsets()).containsExactly(0L, 1L, 2L);
     }
 
     @Test
-    void aFileFromWhichRowsWereDeletedIsNotMerged() throws IOException {
+    void aFileFromWhichRowsWereDeletedIsNotMerged() throws Exception {
         Table table = lake.load().iceberg();
         DataFile file = lake.dataFiles().getFirst();
         table.newRowDelta()
@@ -105,13 +118,13 @@ class IcebergTableMaintenanceTest {
                         .build())
                 .commit();
 
-        upkeepAt(NOW);
+        upkeepAt(NOW.plus(Duration.ofDays(2)));
 
         assertThat(lake.dataFiles()).hasSize(2).map(DataFile::location).contains(file.location());
     }
 
     @Test
-    void onlyOldOrphansOfThisTableAreDeleted() throws IOException {
+    void onlyOldOrphansOfThisTableAreDeleted() throws Exception {
         UUID id = lake.load().iceberg().uuid();
         String orphan = DATA + new IcebergDataFileName(id, NOW).unique();
         List<String> kept = List.of(
@@ -127,7 +140,7 @@ class IcebergTableMaintenanceTest {
     }
 
     @Test
-    void aTagAndTheTablesPropertyKeepFiles() throws IOException {
+    void aTagAndTheTablesPropertyKeepFiles() throws Exception {
         Table table = lake.load().iceberg();
         table.manageSnapshots()
                 .createTag("audit", table.currentSnapshot().parentId())
@@ -147,7 +160,7 @@ class IcebergTableMaintenanceTest {
     }
 
     @Test
-    void nothingIsSweptIfAManifestCannotBeRead() throws IOException {
+    void nothingIsSweptIfAManifestCannotBeRead() throws Exception {
         lake.delete(stored("-m0.avro").getFirst());
 
         assertThatThrownBy(() -> new IcebergOrphanFileCleaner(lake.load()).run(MUCH_LATER))
@@ -156,7 +169,7 @@ class IcebergTableMaintenanceTest {
     }
 
     @Test
-    void whileADayLastsALargeFileWaitsForAsManyBytes() {
+    void whileAPartitionGrowsALargeFileWaitsForAsManyBytes() {
         assertThat(IcebergFileMergePolicy.groups(List.of(100L, 1L, 2L, 2L), size -> size, false))
                 .containsExactly(List.of(1L, 2L, 2L));
         assertThat(IcebergFileMergePolicy.groups(List.of(100L, 1L), size -> size, false))
@@ -166,5 +179,129 @@ class IcebergTableMaintenanceTest {
         long large = 15 << 20;
         assertThat(IcebergFileMergePolicy.groups(List.of(large, large, large, large), size -> size, true))
                 .containsExactly(List.of(large, large, large));
+    }
+
+    /** Replaces all files by one of another program. */
+    private String overwriteAsOwner(String name) throws Exception {
+        Table table = lake.load().iceberg();
+        lake.files.put(DATA + name, new byte[1]);
+        table.newOverwrite()
+                .overwriteByRowFilter(Expressions.alwaysTrue())
+                .addFile(DataFiles.builder(table.spec())
+                        .withPath(DATA + name)
+                        .withFileSizeInBytes(1)
+                        .withRecordCount(1)
+                        .build())
+                .commit();
+        return DATA + name;
+    }
+
+    @Test
+    void rowsThatAnotherProgramHasErasedGoWithTheLastSnapshotThatHasThem() throws Exception {
+        overwriteAsOwner("first.parquet");
+        String last = overwriteAsOwner("second.parquet");
+
+        IcebergSnapshotExpiry.run(lake.load(), MUCH_LATER);
+
+        assertThat(stored(".parquet")).containsExactly(last);
+        Table table = lake.load().iceberg();
+        assertThat(stored(".avro"))
+                .hasSize(1 + table.currentSnapshot().allManifests(table.io()).size());
+    }
+
+    @Test
+    void aFileThatWasAddedAgainStays() throws Exception {
+        String first = overwriteAsOwner("first.parquet");
+        overwriteAsOwner("second.parquet");
+        overwriteAsOwner("first.parquet");
+        lake.load().iceberg().updateProperties().set(TableProperties.MIN_SNAPSHOTS_TO_KEEP, "2").commit();
+
+        IcebergSnapshotExpiry.run(lake.load(), MUCH_LATER);
+
+        assertThat(stored(".parquet")).hasSize(2).contains(first);
+    }
+
+    @Test
+    void theFilesOfTaggedSnapshotsStayAlsoIfTheirParentsDo() throws Exception {
+        Table table = lake.load().iceberg();
+        long second = table.currentSnapshot().parentId();
+        table.manageSnapshots()
+                .createTag("first", table.snapshot(second).parentId())
+                .createTag("second", second)
+                .commit();
+        overwriteAsOwner("all.parquet");
+
+        IcebergSnapshotExpiry.run(lake.load(), MUCH_LATER);
+
+        assertThat(stored(".parquet")).hasSize(3);
+    }
+
+    @Test
+    void nothingExpiresIfASnapshotThatStaysCannotBeRead() throws Exception {
+        lake.delete(lake.load().iceberg().currentSnapshot().manifestListLocation());
+        List<String> before = stored("");
+
+        assertThatThrownBy(() -> IcebergSnapshotExpiry.run(lake.load(), MUCH_LATER))
+                .hasMessageContaining("is missing");
+        assertThat(stored("")).isEqualTo(before);
+    }
+
+    @Test
+    void mergedFilesAndOrphansAreDeletedInTheOwnersDataFolder() throws Exception {
+        Table table = lake.load().iceberg();
+        table.updateProperties().set(TableProperties.WRITE_DATA_LOCATION, "file:///other").commit();
+        lake.files.put("file:///other/" + new IcebergDataFileName(table.uuid(), NOW).unique(), new byte[1]);
+        appendUpTo(lake.load(), 4);
+
+        upkeepAt(MUCH_LATER);
+
+        assertThat(stored(".parquet")).singleElement().asString().startsWith("file:///other/");
+        assertThat(lake.offsets()).hasSize(4);
+    }
+
+    @Test
+    void onlyAMergeNeedsAPermitToWrite() throws Exception {
+        upkeepAt(NOW);
+        Semaphore taken = new Semaphore(0) {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public void acquire() {
+                throw new AssertionError("another table's commit would wait");
+            }
+        };
+
+        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(MUCH_LATER), taken);
+
+        assertThat(stored(".parquet")).hasSize(1);
+    }
+
+    @Test
+    void aMergeInFormatThreeKeepsTheLineageOfRows() throws Exception {
+        lake.load().iceberg().updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
+        appendUpTo(lake.load(), 5);
+        List<String> before = new ArrayList<>();
+        for (DataFile file : lake.dataFiles()) {
+            for (int row = 0; row < file.recordCount(); row++) {
+                before.add((file.firstRowId() + row) + " of commit " + file.dataSequenceNumber());
+            }
+        }
+
+        upkeepAt(MUCH_LATER);
+
+        assertThat(lake.dataFiles()).hasSize(1);
+        Schema lineage = MetadataColumns.schemaWithRowLineage(new Schema());
+        // A reader finds the stored values in place of these.
+        Map<Integer, Long> inherited = Map.of(
+                MetadataColumns.ROW_ID.fieldId(), 1_000L, MetadataColumns.LAST_UPDATED_SEQUENCE_NUMBER.fieldId(), 1_000L);
+        try (CloseableIterable<Record> rows = Parquet.read(
+                        lake.load().iceberg().io().newInputFile(lake.dataFiles().getFirst().location()))
+                .project(lineage)
+                .createReaderFunc(stored -> GenericParquetReaders.buildReader(lineage, stored, inherited))
+                .build()) {
+            assertThat(rows)
+                    .map(row -> row.get(0) + " of commit " + row.get(1))
+                    .containsExactlyInAnyOrderElementsOf(before);
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.TableProperties;
 import static io.lograft.table.lake.TestLake.NOW;
 import static io.lograft.table.lake.TestLake.appendUpTo;
 import static io.lograft.table.lake.TestLake.commitOf;
@@ -175,7 +178,7 @@ class IcebergTableTest {
     @Test
     void aWriterThatHasThrownLeavesNoFile() throws IOException {
         IcebergTable table = lake.load();
-        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
+        IcebergPartitionWriter writer = TestLake.writerOf(table, NOW);
         writer.write(rowAt(table, 0L));
         assertThatThrownBy(() -> writer.write(rowAt(table, "no number"))).isInstanceOf(RuntimeException.class);
 
@@ -186,7 +189,7 @@ class IcebergTableTest {
     @Test
     void aFileThatCouldBeSweptSoonIsNotCommitted() throws IOException {
         IcebergTable table = lake.load();
-        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
+        IcebergPartitionWriter writer = TestLake.writerOf(table, NOW);
         writer.write(rowAt(table, 0L));
         List<DataFile> files = writer.finish();
 
@@ -201,7 +204,7 @@ class IcebergTableTest {
             @Override
             public boolean create(String url, byte[] content) throws IOException {
                 if (url.endsWith("v2.metadata.json")) {
-                    for (int count = 0; count < IcebergPathTableOperations.VERSIONS_KEPT + 2; count++) {
+                    for (int count = 0; count < TableProperties.METADATA_PREVIOUS_VERSIONS_MAX_DEFAULT + 2; count++) {
                         rival.iceberg()
                                 .updateProperties()
                                 .set("count", "" + count)
@@ -250,7 +253,64 @@ class IcebergTableTest {
         assertThatThrownBy(() -> new PathIcebergCatalog(lake, "file:///lake/copy").load(TestLake.ORIGIN))
                 .hasMessageContaining("cannot be moved");
 
+        table.newAppend()
+                .appendFile(DataFiles.builder(table.spec())
+                        .withPath("file:///lake/orders/data/of-spark.parquet")
+                        .withFileSizeInBytes(1)
+                        .withRecordCount(1)
+                        .build())
+                .commit();
         table.updateProperties().remove(IcebergTable.POSITION).commit();
         assertThatThrownBy(() -> lake.load().position()).hasMessageContaining("no worker has written it");
+    }
+
+    @Test
+    void compressedMetadataAreReadAndWritten() throws IOException {
+        IcebergTable worker = lake.load();
+        lake.load().iceberg().updateProperties().set(TableProperties.METADATA_COMPRESSION, "gzip").commit();
+
+        assertThat(appendUpTo(worker, 2)).isTrue();
+
+        assertThat(versions()).containsExactly("v1.metadata.json", "v2.gz.metadata.json", "v3.gz.metadata.json");
+        assertThat(lake.offsets()).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aVersionThatAnotherWriterHasCompressedIsNotWrittenTwice() throws IOException {
+        IcebergPathTableOperations worker = new IcebergPathTableOperations(new IcebergFileIo(lake), TestLake.LOCATION);
+        Table owner = lake.load().iceberg();
+        TableMetadata base = worker.refresh();
+        owner.updateProperties().set(TableProperties.METADATA_COMPRESSION, "gzip").commit();
+
+        assertThatThrownBy(() -> worker.commit(base, base.replaceProperties(Map.of("mine", "1"))))
+                .isInstanceOf(CommitStateUnknownException.class);
+        assertThat(versions()).containsExactly("v1.metadata.json", "v2.gz.metadata.json");
+    }
+
+    @Test
+    void theOwnerChoosesHowManyVersionsStay() throws IOException {
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .set(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "1")
+                .set(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "false")
+                .commit();
+        appendUpTo(lake.load(), 1);
+        assertThat(versions()).hasSize(3);
+
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .remove(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED)
+                .commit();
+
+        assertThat(versions()).containsExactly("v3.metadata.json", "v4.metadata.json");
+    }
+
+    private List<String> versions() {
+        return lake.files.keySet().stream()
+                .filter(url -> url.endsWith(".json"))
+                .map(IcebergDataFileName::lastPartOf)
+                .toList();
     }
 }

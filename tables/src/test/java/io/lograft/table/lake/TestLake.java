@@ -1,5 +1,9 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.PartitionData;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -43,11 +47,26 @@ public class TestLake implements TableFileStore {
     /** Writes and commits a row for each offset from the table's position up to this one. */
     static boolean appendUpTo(IcebergTable table, long end) throws IOException {
         IcebergCommittedOffsets from = table.position();
-        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
+        IcebergPartitionWriter writer = writerOf(table, NOW);
         for (long offset = offsetOf(table); offset < end; offset++) {
             writer.write(rowAt(table, offset));
         }
         return table.append(commitOf(from, end), writer.finish(), NOW);
+    }
+
+    /** Writes to the partition in which all values are null. */
+    static IcebergPartitionWriter writerOf(IcebergTable table, Instant now) {
+        return table.writerOf(table.spec(), new PartitionData(table.spec().partitionType()), now);
+    }
+
+    /** Creates the table as another engine would, with a location that lacks {@code file://}. */
+    public void createAsOwner(Schema schema, PartitionSpec spec) {
+        new IcebergPathTableOperations(new IcebergFileIo(this), LOCATION)
+                .commit(null, TableMetadata.newTableMetadata(schema, spec, "/lake/orders", Map.of()));
+    }
+
+    private static String keyOf(String url) {
+        return url.startsWith("/") ? "file://" + url : url;
     }
 
     static Record rowAt(IcebergTable table, Object offset) {
@@ -95,7 +114,7 @@ public class TestLake implements TableFileStore {
 
     @Override
     public Optional<byte[]> read(String url) throws IOException {
-        return Optional.ofNullable(files.get(url));
+        return Optional.ofNullable(files.get(keyOf(url)));
     }
 
     @Override
@@ -103,23 +122,23 @@ public class TestLake implements TableFileStore {
         ByteBuffer whole = ByteBuffer.allocate(
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
         parts.forEach(whole::put);
-        files.put(url, whole.array());
+        files.put(keyOf(url), whole.array());
     }
 
     @Override
     public boolean create(String url, byte[] content) throws IOException {
-        return files.putIfAbsent(url, content) == null;
+        return files.putIfAbsent(keyOf(url), content) == null;
     }
 
     @Override
     public void list(String folderUrl, String prefix, Consumer<String> names) {
         files.keySet().stream()
-                .filter(url -> url.startsWith(folderUrl + "/" + prefix))
-                .forEach(url -> names.accept(url.substring(folderUrl.length() + 1)));
+                .filter(url -> url.startsWith(keyOf(folderUrl) + "/" + prefix))
+                .forEach(url -> names.accept(url.substring(keyOf(folderUrl).length() + 1)));
     }
 
     @Override
     public void delete(String url) {
-        files.remove(url);
+        files.remove(keyOf(url));
     }
 }

@@ -1,11 +1,13 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.StructLike;
+import org.apache.iceberg.Schema;
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.iceberg.DataFile;
-import org.apache.iceberg.PartitionData;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.Record;
@@ -14,36 +16,34 @@ import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.parquet.Parquet;
 
 /**
- * Writes one day's rows of an Iceberg table, which is partitioned by day, to Parquet files, one file at a time.
+ * Writes the rows of one partition of an Iceberg table to Parquet files, one file at a time.
  *
  * <p>If a write fails, closing the current file would store an unreadable file. So once this writer has thrown, it
  * refuses all further calls. A failed writer needs no cleanup, because its unfinished file is only in memory.
  */
-public final class DayPartitionParquetWriter {
+public final class IcebergPartitionWriter {
     /** A file is held in memory until it is complete. */
     static final long FILE_BYTES_MAX = 64 << 20;
 
     private static final int ROWS_PER_SIZE_CHECK = 16;
 
     private final Table table;
+    private final Supplier<Schema> schema;
     private final PartitionSpec spec;
-    private final PartitionData day;
+    private final StructLike partition;
     private final Instant now;
     private final List<DataFile> finished = new ArrayList<>();
     private DataWriter<Record> open;
     private long rowCount;
     private boolean isBroken;
 
-    /**
-     * Creates the writer of one day.
-     *
-     * @param day days since 1970; null for rows without a timestamp
-     */
-    DayPartitionParquetWriter(Table table, PartitionSpec spec, Integer day, Instant now) {
+    /** Each new file asks for the schema of its rows. */
+    IcebergPartitionWriter(
+            Table table, Supplier<Schema> schema, PartitionSpec spec, StructLike partition, Instant now) {
         this.table = table;
+        this.schema = schema;
         this.spec = spec;
-        this.day = new PartitionData(spec.partitionType());
-        this.day.set(0, day);
+        this.partition = partition;
         this.now = now;
     }
 
@@ -65,12 +65,13 @@ public final class DayPartitionParquetWriter {
         String url = table.locationProvider().newDataLocation(new IcebergDataFileName(table.uuid(), now).unique());
         return Parquet.writeData(table.io().newOutputFile(url))
                 .forTable(table)
+                .schema(schema.get())
                 // These bound the memory, whatever the table's properties say, and also with large rows.
                 .set("write.parquet.row-group-size-bytes", Integer.toString(16 << 20))
                 .set("write.parquet.row-group-check-min-record-count", "4")
                 .createWriterFunc(GenericParquetWriter::create)
                 .withSpec(spec)
-                .withPartition(day)
+                .withPartition(partition)
                 .overwrite()
                 .build();
     }

@@ -1,0 +1,106 @@
+package io.lograft.table.lake;
+
+import io.lograft.cli.table.TablePartitionField;
+import io.lograft.table.column.IcebergMetadataColumns;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.UpdatePartitionSpec;
+import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.transforms.Transforms;
+import org.apache.iceberg.types.Types;
+
+/**
+ * The partitioning and the properties that a worker's options ask for. It changes a table that differs from them, and
+ * leaves everything else to the table's owner.
+ *
+ * @param partitioning empty if the table's own partitioning stays
+ */
+public record IcebergTableLayout(Optional<List<TablePartitionField>> partitioning, Map<String, String> properties) {
+    /** Commits only what differs. A table that its owner has created also gets the columns that every row has. */
+    public void applyTo(IcebergTable lake) {
+        Table table = lake.iceberg();
+        Map<String, String> wanted = new HashMap<>(properties);
+        if (!table.properties().containsKey(IcebergTable.POSITION)) {
+            addMetadataColumns(table);
+            IcebergTable.DEFAULTS.forEach(
+                    (key, value) -> wanted.putIfAbsent(key, table.properties().getOrDefault(key, value)));
+        }
+        setProperties(table, wanted);
+        applyPartitioningTo(lake);
+    }
+
+    private static void addMetadataColumns(Table table) {
+        UpdateSchema update = table.updateSchema();
+        for (Types.NestedField column : table.schema().columns()) {
+            if (column.isRequired()) {
+                throw new IllegalStateException("the table's column " + column.name()
+                        + " is NOT NULL, but the rows of tombstones and errors have nulls; make it optional");
+            }
+        }
+        for (Types.NestedField needed : IcebergMetadataColumns.SCHEMA.columns()) {
+            Types.NestedField column = table.schema().findField(needed.name());
+            if (column == null) {
+                update.addColumn(needed.name(), needed.type(), needed.doc());
+            } else if (needed.type().isPrimitiveType() && !column.type().equals(needed.type())) {
+                throw new IllegalStateException(
+                        "the table's column " + column.name() + " must have the type " + needed.type());
+            }
+        }
+        if (!update.apply().sameSchema(table.schema())) {
+            update.commit();
+        }
+    }
+
+    private static void setProperties(Table table, Map<String, String> wanted) {
+        Map<String, String> present = new HashMap<>(table.properties());
+        present.put(TableProperties.FORMAT_VERSION, Integer.toString(TableUtil.formatVersion(table)));
+        if (!present.entrySet().containsAll(wanted.entrySet())) {
+            UpdateProperties update = table.updateProperties();
+            wanted.forEach(update::set);
+            update.commit();
+        }
+    }
+
+    /** Returns a column of the partitioning that the table lacks. A record may still bring it. */
+    public Optional<String> missingColumn(IcebergTable lake) {
+        return partitioning.orElse(List.of()).stream()
+                .map(TablePartitionField::column)
+                .filter(column -> lake.schema().findField(column) == null)
+                .findFirst();
+    }
+
+    /** Does nothing while a column is missing. The files that exist keep their partitioning. */
+    public void applyPartitioningTo(IcebergTable lake) {
+        if (partitioning.isEmpty() || missingColumn(lake).isPresent()) {
+            return;
+        }
+        Table table = lake.iceberg();
+        UpdatePartitionSpec update = table.updateSpec();
+        Set<TablePartitionField> lacking = new LinkedHashSet<>(partitioning.get());
+        boolean hasRemoved = false;
+        for (PartitionField field : table.spec().fields()) {
+            TablePartitionField present = new TablePartitionField(
+                    field.transform().toString(), table.schema().findColumnName(field.sourceId()));
+            if (!field.transform().isVoid() && !lacking.remove(present)) {
+                update.removeField(field.name());
+                hasRemoved = true;
+            }
+        }
+        for (TablePartitionField field : lacking) {
+            update.addField(Expressions.transform(field.column(), Transforms.fromString(field.transform())));
+        }
+        if (hasRemoved || !lacking.isEmpty()) {
+            update.commit();
+        }
+    }
+}
