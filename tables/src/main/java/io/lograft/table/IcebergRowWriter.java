@@ -1,8 +1,10 @@
 package io.lograft.table;
 
-import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.decode.TableRecordDecoder;
-import io.lograft.table.lake.DayPartitionParquetWriter;
+import org.apache.iceberg.PartitionKey;
+import io.lograft.table.lake.IcebergTableLayout;
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.lake.IcebergPartitionWriter;
 import io.lograft.table.lake.IcebergTable;
 import java.io.IOException;
 import java.time.Instant;
@@ -15,33 +17,45 @@ import org.apache.iceberg.data.GenericRecord;
 
 /** Writes the records of one Iceberg commit to Parquet files. Each row is fully decoded before it is written. */
 final class IcebergRowWriter {
+    /** The statistics of a file's columns stay in memory until the commit, and may take 30 KB. */
+    private static final int FILES_WITH_STATISTICS_MAX = 1_000;
+
     private final IcebergTable table;
     private final IcebergRowBuilder rows;
     private final Instant now;
 
-    private DayPartitionParquetWriter writer;
+    private IcebergPartitionWriter writer;
     private long errorRows;
 
     IcebergRowWriter(IcebergTable table, TableRecordDecoder decoding, Instant now) {
         this.table = table;
-        this.rows = new IcebergRowBuilder(table, decoding, () -> writer.endFile());
+        this.rows = new IcebergRowBuilder(table, decoding, this::endFile);
         this.now = now;
     }
 
+    private void endFile() throws IOException {
+        if (writer != null) {
+            writer.endFile();
+        }
+    }
+
     /** Writes and removes all buffered records, and returns the files. */
-    List<DataFile> write(IcebergCommitRecordBuffer round) throws IOException {
-        rows.requireUsableSetup(
-                () -> round.byDay().values().stream().flatMap(Deque::stream).iterator());
+    List<DataFile> write(IcebergCommitRecordBuffer round, IcebergTableLayout layout) throws IOException {
+        rows.requireUsableSetup(round.records());
+        IcebergRecordPartitioner.Groups groups = IcebergRecordPartitioner.group(table, layout, round.records(), rows::rowOf);
+        round.records().clear();
         List<DataFile> files = new ArrayList<>();
-        for (Map.Entry<Integer, Deque<IcebergCommitRecordBuffer.Entry>> day :
-                round.byDay().entrySet()) {
-            writer = table.writerOf(day.getKey(), now);
-            while (!day.getValue().isEmpty()) {
-                GenericRecord row = rows.rowOf(day.getValue().removeFirst());
+        for (Map.Entry<PartitionKey, Deque<IcebergCommitRecordBuffer.Entry>> group :
+                groups.byPartition().entrySet()) {
+            writer = table.writerOf(groups.spec(), group.getKey(), now);
+            while (!group.getValue().isEmpty()) {
+                GenericRecord row = rows.rowOf(group.getValue().removeFirst());
                 errorRows += row.getField(IcebergMetadataColumns.ERROR) == null ? 0 : 1;
                 writer.write(row);
             }
-            files.addAll(writer.finish());
+            for (DataFile file : writer.finish()) {
+                files.add(files.size() < FILES_WITH_STATISTICS_MAX ? file : file.copyWithoutStats());
+            }
         }
         return files;
     }

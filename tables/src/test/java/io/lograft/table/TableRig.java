@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
 import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
 import io.lograft.cli.table.IcebergDecodingParameters;
+import io.lograft.table.lake.IcebergTableLayout;
 import com.google.gson.JsonObject;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -39,6 +40,7 @@ final class TableRig {
     boolean acceptsUndecoded;
     boolean hasKeySubject;
     boolean isRegistryDown;
+    IcebergTableLayout layout = new IcebergTableLayout(Optional.empty(), Map.of());
 
     private final List<ParsedSchema> schemas = new ArrayList<>();
     private IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
@@ -91,7 +93,8 @@ final class TableRig {
 
     List<DataFile> commit() throws IOException {
         IcebergTable table = lake.load();
-        List<DataFile> files = new IcebergRowWriter(table, decoder(), TestLake.NOW).write(round);
+        layout.applyTo(table);
+        List<DataFile> files = new IcebergRowWriter(table, decoder(), TestLake.NOW).write(round, layout);
         round = new IcebergCommitRecordBuffer();
         table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
         return files;
