@@ -60,6 +60,10 @@ final class IcebergRowWriter {
         return files;
     }
 
+    IcebergRowBuilder rows() {
+        return rows;
+    }
+
     long errorRows() {
         return errorRows;
     }

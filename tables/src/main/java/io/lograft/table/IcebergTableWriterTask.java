@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.table.lake.IcebergErrorRowReplacer;
 import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
@@ -77,6 +78,7 @@ final class IcebergTableWriterTask implements Runnable {
     /** Lowered while the records are scattered over too many partitions for one commit. */
     private long roundRecordsMax = Integer.MAX_VALUE;
 
+    private boolean isRepairDue;
     private long maintenanceDueNs;
     private int failureCount;
 
@@ -99,6 +101,7 @@ final class IcebergTableWriterTask implements Runnable {
         this.job = setup.job();
         this.topic = topic;
         this.core = core;
+        isRepairDue = job.decoding().decodesAgain();
         source = new TableSourceTopicReader(setup.cluster(), topic);
         layout = new IcebergTableLayout(job.partitioning(), job.tableProperties());
         decoding = new TableRecordDecoder(setup.registry(), topic, job.subjectOf(topic), job.decoding());
@@ -183,10 +186,33 @@ final class IcebergTableWriterTask implements Runnable {
             TableCommitCore.Start start = core.begin(table.position(), topicState);
             if (start instanceof TableCommitCore.ReadFrom) {
                 layout.applyTo(table);
+                if (isRepairDue) {
+                    repair(table);
+                    updateReport(table, topicState);
+                    // The position counts the rows with errors.
+                    return core.begin(table.position(), topicState);
+                }
             }
             return start;
         } finally {
             lease.release();
+        }
+    }
+
+    private void repair(IcebergTable table) throws IOException, InterruptedException {
+        setup.memory().writers().acquire();
+        IcebergErrorRowReplacer.Result result;
+        try {
+            result = IcebergErrorRowRepair.run(table, decoding, layout, InstantSource.system());
+        } finally {
+            setup.memory().writers().release();
+        }
+        isRepairDue = false;
+        if (result.skippedFiles() > 0) {
+            setup.warnings()
+                    .accept(topic + ": --decode-again has replaced " + result.replacedRows() + " rows, and skipped "
+                            + result.skippedFiles() + " files that have delete files or are not in Parquet;"
+                            + " rewrite those first");
         }
     }
 

@@ -1,5 +1,11 @@
 package io.lograft.table;
 
+import org.apache.iceberg.data.Record;
+import io.lograft.table.lake.TestLake;
+import java.time.InstantSource;
+import io.lograft.record.RecordHeader;
+import java.util.stream.IntStream;
+import java.util.List;
 import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -115,5 +121,31 @@ class TableDecodingTest {
         rig.keyed(ByteBuffer.allocate(Long.BYTES).putLong(1 << 24).array(), value);
 
         assertThat(rig.rows()).containsExactly("(value=1)");
+    }
+
+    @Test
+    void rowsWithErrorsAreDecodedAgain() throws Exception {
+        byte[] good = rig.avroFields("{'name':'id','type':'int'}").encoded("{'id':1}");
+        List<RecordHeader> headers = List.of(new RecordHeader("__value_schema_id", new byte[] {0, 0, 0, 0, 2}));
+        rig.raw(good).add(new IcebergCommitRecordBuffer.Entry(3, 1, 2, 1_500, new byte[] {9}, new byte[] {2, 'x'}, headers));
+        rig.payload(new byte[0]).commit();
+        List<Object> before = metadataOf(rig.lake.rows().get(1));
+        assertThat(decodeAgain()).isZero();
+
+        rig.avroFields("{'name':'name','type':'string'}");
+        assertThat(decodeAgain()).isOne();
+
+        assertThat(rig.lake.load().position().errorRows()).isOne();
+        assertThat(metadataOf(rig.lake.rows().get(1))).isEqualTo(before);
+        assertThat(rig.rows()).map(row -> row.replaceAll("=it is .*", "")).containsExactly("(id=1)", "(name=x)", "(_error");
+    }
+
+    private long decodeAgain() throws Exception {
+        return IcebergErrorRowRepair.run(rig.lake.load(), rig.decoder(), rig.layout, InstantSource.fixed(TestLake.NOW))
+                .replacedRows();
+    }
+
+    private static List<Object> metadataOf(Record row) {
+        return IntStream.range(0, 8).mapToObj(row::get).toList();
     }
 }

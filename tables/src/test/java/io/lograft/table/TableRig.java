@@ -94,9 +94,10 @@ final class TableRig {
     List<DataFile> commit() throws IOException {
         IcebergTable table = lake.load();
         layout.applyTo(table);
-        List<DataFile> files = new IcebergRowWriter(table, decoder(), TestLake.NOW).write(round, layout);
+        IcebergRowWriter writer = new IcebergRowWriter(table, decoder(), TestLake.NOW);
+        List<DataFile> files = writer.write(round, layout);
         round = new IcebergCommitRecordBuffer();
-        table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
+        table.append(TestLake.commitOf(table.position(), offset).plusErrorRows(table.position().errorRows() + writer.errorRows()), files, TestLake.NOW);
         return files;
     }
 

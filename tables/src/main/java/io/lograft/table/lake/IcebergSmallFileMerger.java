@@ -1,9 +1,8 @@
 package io.lograft.table.lake;
 
+import java.util.BitSet;
 import org.apache.iceberg.util.StructLikeMap;
-import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.StructLike;
-import org.apache.iceberg.MetadataColumns;
 import java.util.concurrent.Semaphore;
 import java.time.Duration;
 import io.lograft.table.commit.IcebergCommittedOffsets;
@@ -16,15 +15,11 @@ import java.util.Map;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;
-import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
-import org.apache.iceberg.data.Record;
-import org.apache.iceberg.data.parquet.GenericParquetReaders;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.parquet.Parquet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,26 +112,11 @@ final class IcebergSmallFileMerger {
     }
 
     private List<DataFile> rewrite(List<DataFile> group) throws IOException {
-        // From format version 3 on, a row keeps its id and the number of the commit that wrote it.
-        Schema schema = TableUtil.supportsRowLineage(table)
-                ? MetadataColumns.schemaWithRowLineage(table.schema())
-                : table.schema();
-        IcebergPartitionWriter writer = new IcebergPartitionWriter(
-                table, () -> schema, table.spec(), group.getFirst().partition(), clock.instant());
         // The names begin with the time. Rows in that order keep the ranges of row groups narrow.
-        for (DataFile file : group.stream()
+        List<DataFile> sorted = group.stream()
                 .sorted(Comparator.comparing(each -> IcebergDataFileName.lastPartOf(each.location())))
-                .toList()) {
-            try (CloseableIterable<Record> rows = Parquet.read(table.io().newInputFile(file.location()))
-                    .project(schema)
-                    .createReaderFunc(stored -> GenericParquetReaders.buildReader(schema, stored, lineageOf(file)))
-                    .build()) {
-                for (Record row : rows) {
-                    writer.write(row);
-                }
-            }
-        }
-        return writer.finish();
+                .toList();
+        return IcebergRowCopier.copy(table, sorted, new BitSet(), clock.instant());
     }
 
     /** The snapshot gets the position too, so that a rollback to it finds one after its parents have expired. */
@@ -153,17 +133,6 @@ final class IcebergSmallFileMerger {
                 .commit();
         change.commitTransaction();
         lake.files().deleteRequested();
-    }
-
-    /** What the rows of a file inherit, unless the file stores their lineage. */
-    private static Map<Integer, Long> lineageOf(DataFile file) {
-        return file.firstRowId() == null
-                ? Map.of()
-                : Map.of(
-                        MetadataColumns.ROW_ID.fieldId(),
-                        file.firstRowId(),
-                        MetadataColumns.LAST_UPDATED_SEQUENCE_NUMBER.fieldId(),
-                        file.dataSequenceNumber());
     }
 
     private static long rowsOf(List<DataFile> files) {

@@ -1,0 +1,145 @@
+package io.lograft.table.lake;
+
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.commit.IcebergCommittedOffsets;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.OverwriteFiles;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.types.Types;
+
+/**
+ * Replaces rows of an Iceberg table that have an error. Each commit swaps some files for copies without those rows, and
+ * adds the new rows. If it fails, it can simply run again.
+ */
+public final class IcebergErrorRowReplacer {
+    private static final long COMMIT_BYTES_MAX = 256 << 20;
+    private static final int COMMIT_FILES_MAX = 200;
+
+    /** Writes the new rows. */
+    public interface Repair {
+        /** Returns true if it will write another row for this one, which has only the columns of every table. */
+        boolean replaces(Record row) throws IOException;
+
+        /** Writes and returns the new rows since the last call. */
+        NewRows finish() throws IOException;
+    }
+
+    public record NewRows(List<DataFile> files, long errorRows) {}
+
+    /** Files are skipped if they have delete files, or are not in Parquet. */
+    public record Result(long replacedRows, long skippedFiles) {}
+
+    private final IcebergTable lake;
+    private final Table table;
+    private final Repair repair;
+    private final InstantSource clock;
+
+    // These describe the next commit.
+    private final List<DataFile> removed = new ArrayList<>();
+    private final List<DataFile> added = new ArrayList<>();
+    private long removedErrors;
+
+    public IcebergErrorRowReplacer(IcebergTable lake, Repair repair, InstantSource clock) {
+        this.lake = lake;
+        this.table = lake.iceberg();
+        this.repair = repair;
+        this.clock = clock;
+    }
+
+    public Result run() throws IOException {
+        if (table.currentSnapshot() == null) {
+            return new Result(0, 0);
+        }
+        long snapshot = table.currentSnapshot().snapshotId();
+        List<DataFile> files = new ArrayList<>();
+        long skipped = 0;
+        try (CloseableIterable<FileScanTask> tasks = table.newScan()
+                .filter(Expressions.notNull(IcebergMetadataColumns.ERROR))
+                .planFiles()) {
+            for (FileScanTask task : tasks) {
+                if (task.deletes().isEmpty() && task.file().format() == FileFormat.PARQUET) {
+                    files.add(task.file().copyWithoutStats());
+                } else {
+                    skipped++;
+                }
+            }
+        }
+        long replaced = 0;
+        for (DataFile file : files) {
+            replaced += replaceIn(file);
+            if (removed.size() == COMMIT_FILES_MAX
+                    || removed.stream().mapToLong(DataFile::fileSizeInBytes).sum() >= COMMIT_BYTES_MAX) {
+                commit(snapshot);
+            }
+        }
+        if (!removed.isEmpty()) {
+            commit(snapshot);
+        }
+        return new Result(replaced, skipped);
+    }
+
+    private int replaceIn(DataFile file) throws IOException {
+        Schema columns = table.schema()
+                .select(IcebergMetadataColumns.SCHEMA.columns().stream()
+                        .map(Types.NestedField::name)
+                        .toList());
+        BitSet replaced = new BitSet();
+        int position = 0;
+        try (CloseableIterable<Record> rows = IcebergRowCopier.rowsOf(table, file, columns)) {
+            for (Record row : rows) {
+                replaced.set(position++, row.getField(IcebergMetadataColumns.ERROR) != null && repair.replaces(row));
+            }
+        }
+        if (!replaced.isEmpty()) {
+            added.addAll(IcebergRowCopier.copy(table, List.of(file), replaced, clock.instant()));
+            removed.add(file);
+            removedErrors += replaced.cardinality();
+        }
+        return replaced.cardinality();
+    }
+
+    private void commit(long snapshot) throws IOException {
+        NewRows rows = repair.finish();
+        added.addAll(rows.files());
+        if (rowsOf(added) != rowsOf(removed)) {
+            throw new IllegalStateException("decoding again has made " + rowsOf(added) + " rows of " + rowsOf(removed));
+        }
+        if (added.stream().anyMatch(file -> IcebergTable.isTooOld(file, clock.instant()))) {
+            throw new IOException("decoding again has taken too long for one commit");
+        }
+        IcebergCommittedOffsets from = lake.position();
+        String to = from.plusErrorRows(rows.errorRows() - removedErrors).encoded();
+        lake.files().cancelDeletions();
+        Transaction change = table.newTransaction();
+        OverwriteFiles overwrite =
+                change.newOverwrite().validateFromSnapshot(snapshot).validateNoConflictingDeletes();
+        removed.forEach(overwrite::deleteFile);
+        added.forEach(overwrite::addFile);
+        overwrite
+                .set(IcebergTable.POSITION, to)
+                .validateWith(ancestors -> lake.positionOf(change.table()).equals(from))
+                .commit();
+        change.updateProperties().set(IcebergTable.POSITION, to).commit();
+        change.commitTransaction();
+        lake.files().deleteRequested();
+        removed.clear();
+        added.clear();
+        removedErrors = 0;
+    }
+
+    private static long rowsOf(List<DataFile> files) {
+        return files.stream().mapToLong(DataFile::recordCount).sum();
+    }
+}
