@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
 import org.apache.iceberg.expressions.Expressions;
 import static io.lograft.broker.schema.format.SchemaFormat.JSON;
 import static io.lograft.broker.schema.format.SchemaFormat.PROTOBUF;
@@ -71,6 +72,15 @@ class TableColumnLinksTest {
                         "(pay=(last=1) l=[1])",
                         "(pay=(last=2) l=[2, null] l__string=[null, x])",
                         "(l=[] pay__Cash=(cents=3) l__string=[])");
+    }
+
+    @Test
+    void aWholeValueBecomesAUnion() throws Exception {
+        rig.schema(AVRO, CARD).value("{'last':1}");
+        rig.schema(AVRO, "[" + CASH + "," + CARD + "]").value("{'last':2}").commit();
+        rig.value("{'cents':3}");
+
+        assertThat(rig.rows()).containsExactly("(last=1)", "(last=2)", "(Cash=(cents=3))");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.lograft.table.column;
 
+import java.util.function.ToLongFunction;
+import java.util.Optional;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -57,6 +59,33 @@ final class AvroUnionAdapter {
         return List.of(new Adapted(field, UnaryOperator.identity()));
     }
 
+    /**
+     * Returns the branch of a whole value's union whose fields are top-level columns, because the table had that record
+     * before the union. Returns empty if there is none.
+     */
+    static Optional<TableValueType.Field> topLevelBranch(TableValueType.Struct union, TableColumnResolver top) {
+        ToLongFunction<TableValueType.Field> fit = branch -> branch.shape() instanceof TableValueType.Struct record
+                ? countWithColumns(record, top)
+                : 0;
+        return union.fields().stream()
+                .filter(branch -> top.columnsOf(branch).isEmpty() && fit.applyAsLong(branch) > 0)
+                .max(Comparator.comparingLong(fit));
+    }
+
+    /** Returns the fields of a branch that is a record. */
+    static List<Adapted> fieldsOf(TableValueType.Field branch) {
+        List<TableValueType.Field> fields = ((TableValueType.Struct) branch.shape()).fields();
+        return IntStream.range(0, fields.size())
+                .mapToObj(index -> new Adapted(fields.get(index), record -> ((Object[]) record)[index]))
+                .toList();
+    }
+
+    private static long countWithColumns(TableValueType.Struct struct, TableColumnResolver resolver) {
+        return struct.fields().stream()
+                .filter(field -> !resolver.columnsOf(field).isEmpty())
+                .count();
+    }
+
     private static Adapted branch(TableValueType.Field field, TableValueType.Field branch, int index) {
         return new Adapted(
                 new TableValueType.Field(
@@ -94,12 +123,8 @@ final class AvroUnionAdapter {
                 fit(list.element(), type.asListType().fields().getLast());
             case TableValueType.MapOf map ->
                 fit(map.value(), type.asMapType().fields().getLast());
-            case TableValueType.Struct struct -> {
-                TableColumnResolver inner = new TableColumnResolver(table, column.fieldId(), type.asStructType());
-                yield struct.fields().stream()
-                        .filter(field -> !inner.columnsOf(field).isEmpty())
-                        .count();
-            }
+            case TableValueType.Struct struct ->
+                countWithColumns(struct, new TableColumnResolver(table, column.fieldId(), type.asStructType()));
             case TableValueType.Scalar scalar -> scalar.type().equals(type) ? 2 : 1;
             default -> 1;
         };

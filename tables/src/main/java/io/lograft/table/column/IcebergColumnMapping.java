@@ -1,5 +1,6 @@
 package io.lograft.table.column;
 
+import java.util.Optional;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -73,9 +74,15 @@ public final class IcebergColumnMapping {
         AvroUnionAdapter unions = new AvroUnionAdapter(table);
         List<AvroUnionAdapter.Adapted> adapted = new ArrayList<>();
         List<Integer> indexes = new ArrayList<>();
+        Optional<TableValueType.Field> topLevel = id == TableColumnLink.TOP && shape.isUnion()
+                ? AvroUnionAdapter.topLevelBranch(shape, resolver)
+                : Optional.empty();
         for (int index = 0; index < shape.fields().size(); index++) {
             TableValueType.Field field = shape.fields().get(index);
-            for (AvroUnionAdapter.Adapted part : unions.adapt(field, resolver.columnsOf(field))) {
+            List<AvroUnionAdapter.Adapted> parts = topLevel.equals(Optional.of(field))
+                    ? AvroUnionAdapter.fieldsOf(field)
+                    : unions.adapt(field, resolver.columnsOf(field));
+            for (AvroUnionAdapter.Adapted part : parts) {
                 adapted.add(part);
                 indexes.add(index);
             }

@@ -1,5 +1,6 @@
 package io.lograft.table.decode;
 
+import org.apache.iceberg.util.ByteBuffers;
 import io.lograft.table.column.TableValueType;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -134,11 +135,7 @@ final class DeclaredColumnTypes {
     static byte[] bytesOf(Object value) {
         return switch (value) {
             case String text -> Base64.getDecoder().decode(text);
-            case ByteBuffer buffer -> {
-                byte[] bytes = new byte[buffer.remaining()];
-                buffer.duplicate().get(bytes);
-                yield bytes;
-            }
+            case ByteBuffer buffer -> ByteBuffers.toByteArray(buffer);
             case null, default -> throw new IllegalArgumentException("a decimal has no digits");
         };
     }

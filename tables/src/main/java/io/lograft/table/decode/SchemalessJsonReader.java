@@ -1,5 +1,6 @@
 package io.lograft.table.decode;
 
+import org.apache.iceberg.util.ByteBuffers;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -10,7 +11,6 @@ import io.lograft.table.column.TableValueType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -89,7 +89,7 @@ final class SchemalessJsonReader {
             return Optional.empty();
         }
         if (!readers.containsKey(schema)) {
-            byte[] copy = Arrays.copyOfRange(schema.array(), schema.position(), schema.limit());
+            byte[] copy = ByteBuffers.toByteArray(schema);
             readers.put(
                     ByteBuffer.wrap(copy),
                     ConnectJsonSchema.translate(JSON.readTree(copy))

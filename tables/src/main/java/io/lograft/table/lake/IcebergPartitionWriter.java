@@ -1,5 +1,7 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Schema;
 import java.util.function.Supplier;
@@ -26,6 +28,8 @@ public final class IcebergPartitionWriter {
     static final long FILE_BYTES_MAX = 64 << 20;
 
     private static final int ROWS_PER_SIZE_CHECK = 16;
+    private static final int PAGE_CELLS = 300_000;
+    private static final int PAGE_ROWS_MIN = 500;
 
     private final Table table;
     private final Supplier<Schema> schema;
@@ -69,11 +73,22 @@ public final class IcebergPartitionWriter {
                 // These bound the memory, whatever the table's properties say, and also with large rows.
                 .set("write.parquet.row-group-size-bytes", Integer.toString(16 << 20))
                 .set("write.parquet.row-group-check-min-record-count", "4")
+                .set(TableProperties.PARQUET_PAGE_ROW_LIMIT, pageRows())
                 .createWriterFunc(GenericParquetWriter::create)
                 .withSpec(spec)
                 .withPartition(partition)
                 .overwrite()
                 .build();
+    }
+
+    /**
+     * Parquet gives up a column's dictionary only at the end of its first page. With the default limit, the pages of a
+     * wide table would last for the whole row group, and useless dictionaries would take most of the time.
+     */
+    private String pageRows() {
+        int columns = TypeUtil.indexById(schema.get().asStruct()).size();
+        int rows = Math.clamp(PAGE_CELLS / columns, PAGE_ROWS_MIN, TableProperties.PARQUET_PAGE_ROW_LIMIT_DEFAULT);
+        return table.properties().getOrDefault(TableProperties.PARQUET_PAGE_ROW_LIMIT, Integer.toString(rows));
     }
 
     public void endFile() throws IOException {

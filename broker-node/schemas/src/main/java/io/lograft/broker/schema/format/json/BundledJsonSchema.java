@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format.json;
 
+import java.util.IdentityHashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * @param annotations the keywords that were left out and may declare a type, by the identity of their schema
  * @param chars the approximate size of its text
  */
-record BundledJsonSchema(String start, ObjectNode targets, Map<JsonNode, ObjectNode> annotations, int chars) {
+record BundledJsonSchema(String start, ObjectNode targets, IdentityHashMap<JsonNode, ObjectNode> annotations, int chars) {
     static final String POINTER = "#/$defs/";
 
     JsonNode joined() {
