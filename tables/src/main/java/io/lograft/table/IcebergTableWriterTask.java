@@ -54,6 +54,9 @@ final class IcebergTableWriterTask implements Runnable {
     /** The first maintenance comes early, so that a worker that restarts often still performs it. */
     private static final Duration FIRST_MAINTENANCE = Duration.ofMinutes(5);
 
+    /** Maintenance counts a table as at least this large, so that only a few small ones are maintained at once. */
+    private static final long MAINTENANCE_BYTES_MIN = 640 << 10;
+
     private final TableWorkerContext setup;
     private final IcebergExportParameters job;
     private final String topic;
@@ -353,8 +356,9 @@ final class IcebergTableWriterTask implements Runnable {
         }
         // A service continues with its records, and asks again after the next round.
         TableMetadataBudget budget = setup.memory().maintenanceMetadata();
+        long bytes = Math.max(metadataBytes, MAINTENANCE_BYTES_MIN);
         Optional<TableMetadataBudget.Lease> lease =
-                job.isUntilEnd() ? Optional.of(budget.acquire(metadataBytes)) : budget.tryAcquire(metadataBytes);
+                job.isUntilEnd() ? Optional.of(budget.acquire(bytes)) : budget.tryAcquire(bytes);
         if (lease.isEmpty()) {
             return;
         }

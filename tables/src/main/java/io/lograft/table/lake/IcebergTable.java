@@ -60,6 +60,12 @@ public final class IcebergTable {
     /** About what a column takes in the JSON of one schema. */
     private static final int COLUMN_BYTES = 100;
 
+    /** Manifests are read whole, and maintenance keeps the names of files. Neither grows beyond so many files. */
+    private static final int COUNTED_FILES_MAX = 100_000;
+
+    /** What a data file counts for, beside the JSON of the metadata. */
+    private static final int FILE_BYTES = 30;
+
     private final Table table;
     private final IcebergFileIo files;
     private final UUID id;
@@ -138,8 +144,12 @@ public final class IcebergTable {
     }
 
     public long rowCount() {
+        return total(SnapshotSummary.TOTAL_RECORDS_PROP);
+    }
+
+    private long total(String name) {
         return Optional.ofNullable(table.currentSnapshot())
-                .map(snapshot -> snapshot.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP))
+                .map(snapshot -> snapshot.summary().get(name))
                 .map(Long::valueOf)
                 .orElse(0L);
     }
@@ -189,7 +199,7 @@ public final class IcebergTable {
         return ((HasTableOperations) table).operations();
     }
 
-    /** Estimates the size of the table's metadata as JSON, which every load reads and every commit rewrites. */
+    /** Estimates the size of the table's metadata as JSON, which every load reads and every commit rewrites, plus an allowance for its manifests. */
     public long metadataBytes() {
         long bytes = (long) table.schemas().size() * TypeUtil.indexById(schema().asStruct()).size() * COLUMN_BYTES;
         for (Map.Entry<String, String> property : table.properties().entrySet()) {
@@ -198,7 +208,7 @@ public final class IcebergTable {
         for (Snapshot snapshot : table.snapshots()) {
             bytes += IcebergSnapshotExpiry.bytesOf(snapshot);
         }
-        return bytes;
+        return bytes + Math.min(total(SnapshotSummary.TOTAL_DATA_FILES_PROP), COUNTED_FILES_MAX) * FILE_BYTES;
     }
 
     /** The partitioning of new files. */
