@@ -134,13 +134,14 @@ final class IcebergRowBuilder {
         List<Filling> fillings = new ArrayList<>(3);
         List<String> errors = new ArrayList<>();
         switch (decoder.decodeKey(record.key(), record.headers()).orElse(null)) {
-            case DecodingOutcome.Decoded(_, DecodedTableRow key) ->
-                fillings.add(new Filling(keys, key.shape(), key.value()));
+            case DecodingOutcome.Decoded key ->
+                fillings.add(new Filling(keys, key.row().shape(), key.row().value()));
             case DecodingOutcome.Undecodable bad -> errors.add(keys.errorPrefix + bad.reason());
             case null -> {}
         }
         switch (value) {
-            case DecodingOutcome.Decoded(_, DecodedTableRow good) -> {
+            case DecodingOutcome.Decoded decoded -> {
+                DecodedTableRow good = decoded.row();
                 if (good.messageType() != null) {
                     fillings.add(new Filling(messageTypes, TableValueType.STRING, good.messageType()));
                 }

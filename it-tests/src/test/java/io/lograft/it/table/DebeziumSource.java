@@ -40,7 +40,14 @@ final class DebeziumSource implements AfterEachCallback {
                     home, home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
         }
         port = FreePorts.forBrokers(1);
-        run("initdb", "--pgdata=data", "--username=" + USER, "--auth=trust", "--encoding=UTF8", "--no-locale", "--no-sync");
+        run(
+                "initdb",
+                "--pgdata=data",
+                "--username=" + USER,
+                "--auth=trust",
+                "--encoding=UTF8",
+                "--no-locale",
+                "--no-sync");
         String settings = "-h 127.0.0.1 -p " + port + " -k '' -c wal_level=logical -c fsync=off -c timezone=UTC";
         run("pg_ctl", "start", "--pgdata=data", "--log=postgresql.log", "--options=" + settings);
         isRunning = true;
@@ -73,7 +80,8 @@ final class DebeziumSource implements AfterEachCallback {
         if (!Files.isDirectory(jars)) {
             throw new AssertionError(jars + " is missing; it is made by: mvn -f it-tests/debezium package");
         }
-        Files.writeString(home.resolve("worker.properties"), converters + """
+        Files.writeString(
+                home.resolve("worker.properties"), converters + """
                 bootstrap.servers=%s
                 listeners=http://127.0.0.1:%d
                 plugin.discovery=service_load
@@ -112,8 +120,8 @@ final class DebeziumSource implements AfterEachCallback {
             connect.destroyForcibly().onExit().join();
             if (context.getExecutionException().isPresent()) {
                 List<String> lines = Files.readAllLines(home.resolve("connect.log"));
-                System.out.println(
-                        "Connect said:\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 60), lines.size())));
+                System.out.println("Connect said:\n"
+                        + String.join("\n", lines.subList(Math.max(0, lines.size() - 60), lines.size())));
             }
         }
         if (isRunning) {

@@ -62,7 +62,8 @@ class TableBesideSparkTest {
 
         produce(5);
         String upkeep = " --table-property format-version=3 --table-property history.expire.max-snapshot-age-ms=1";
-        TableWorkers.untilEnd(brokers.bootstrap(), options + upkeep + " --group job").orFail();
+        TableWorkers.untilEnd(brokers.bootstrap(), options + upkeep + " --group job")
+                .orFail();
 
         assertThat(spark.run("SELECT id, region, _offset FROM lake.users ORDER BY id"))
                 .containsExactly("3|eu|2", "4|eu|3", "5|eu|4");
@@ -87,7 +88,9 @@ class TableBesideSparkTest {
 
     private static List<String> parquetFilesIn(Path lake) throws IOException {
         try (Stream<Path> files = Files.walk(lake)) {
-            return files.map(Path::toString).filter(name -> name.endsWith(".parquet")).toList();
+            return files.map(Path::toString)
+                    .filter(name -> name.endsWith(".parquet"))
+                    .toList();
         }
     }
 }

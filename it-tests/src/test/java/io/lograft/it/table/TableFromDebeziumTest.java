@@ -62,14 +62,16 @@ class TableFromDebeziumTest {
         source.startConnect(brokers.kafkaBootstrap(), blockOfGuide("properties"));
         workers.start(brokers.bootstrap(), "--topic " + TOPIC + " --to " + lake + " --commit-interval 2s");
         awaitRows(30);
-        source.sql("UPDATE customers SET name = NULL, price = -price WHERE id % 2 = 0; DELETE FROM customers WHERE id < 4");
+        source.sql(
+                "UPDATE customers SET name = NULL, price = -price WHERE id % 2 = 0; DELETE FROM customers WHERE id < 4");
         awaitRows(30 + 15 + 2 * 3);
 
         AtomicBoolean isUpkeepOver = new AtomicBoolean();
         FutureTask<Void> changes = new FutureTask<>(() -> change(isUpkeepOver));
         Thread.ofPlatform().daemon().start(changes);
         try {
-            assertThat(spark.run("CALL lake.system.rewrite_data_files(table => '" + TABLE + "', options => map('rewrite-all', 'true'))"))
+            assertThat(spark.run("CALL lake.system.rewrite_data_files(table => '" + TABLE
+                            + "', options => map('rewrite-all', 'true'))"))
                     .singleElement()
                     .asString()
                     .as("the number of rewritten files")
@@ -93,9 +95,12 @@ class TableFromDebeziumTest {
         String query = COLUMNS.stream()
                 .map(column -> "CAST(" + column + " AS string) AS text_of_" + column)
                 .collect(Collectors.joining(", ", "SELECT ", " FROM customers ORDER BY id"));
-        Eventually.holds(WAIT, "the table has the last change", () -> spark.run(
-                        "SELECT 1 FROM " + TABLE + " WHERE after.id = 1 AND op = 'c'")
-                .size() == 1);
+        Eventually.holds(
+                WAIT,
+                "the table has the last change",
+                () -> spark.run("SELECT 1 FROM " + TABLE + " WHERE after.id = 1 AND op = 'c'")
+                                .size()
+                        == 1);
         operator.sees("table status", "running +\\d+ +0 +0 ");
         spark.run(blockOfGuide("sql"));
         assertThat(spark.run(query)).hasSizeGreaterThan(15).isEqualTo(expected);
@@ -119,8 +124,8 @@ class TableFromDebeziumTest {
         int id = 100;
         do {
             id++;
-            source.sql(insert(id, id) + "UPDATE customers SET level = " + id + " WHERE id % 4 = " + id % 3 + " AND id < 100;"
-                    + "DELETE FROM customers WHERE id = " + (id - 2) + "; SELECT pg_sleep(1)");
+            source.sql(insert(id, id) + "UPDATE customers SET level = " + id + " WHERE id % 4 = " + id % 3
+                    + " AND id < 100;" + "DELETE FROM customers WHERE id = " + (id - 2) + "; SELECT pg_sleep(1)");
         } while (!isUpkeepOver.get());
         return null;
     }
