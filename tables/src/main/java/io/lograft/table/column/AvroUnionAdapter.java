@@ -40,7 +40,7 @@ final class AvroUnionAdapter {
     /** Adapts a field to the columns that it has had. */
     List<Adapted> adapt(TableValueType.Field field, List<Types.NestedField> columns) {
         if (!columns.isEmpty() && fit(field.shape(), columns) == 0) {
-            if (field.shape().innermost() instanceof TableValueType.Struct union && union.isUnion()) {
+            if (TableValueType.innermost(field.shape()) instanceof TableValueType.Struct union && union.isUnion()) {
                 List<Adapted> branches = IntStream.range(0, union.fields().size())
                         .mapToObj(index -> branch(field, union.fields().get(index), index))
                         .sorted(Comparator.comparingLong(
@@ -99,7 +99,7 @@ final class AvroUnionAdapter {
     private static Adapted asUnion(TableValueType.Field field) {
         TableValueType union = new TableValueType.Struct(
                 List.of(new TableValueType.Field(
-                        field.branchName(), field.shape().innermost())),
+                        field.branchName(), TableValueType.innermost(field.shape()))),
                 true);
         return new Adapted(
                 new TableValueType.Field(field.name(), withInnermost(field.shape(), union), "", field.aliases(), ""),

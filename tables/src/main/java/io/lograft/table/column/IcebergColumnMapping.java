@@ -153,7 +153,7 @@ public final class IcebergColumnMapping {
         while (innermost.isListType() || innermost.isMapType()) {
             innermost = innermost.asNestedType().fields().getLast().type();
         }
-        String unit = field.shape().innermost() instanceof TableValueType.Declared declared
+        String unit = TableValueType.innermost(field.shape()) instanceof TableValueType.Declared declared
                         && !TableColumnResolver.holds(innermost, declared.type())
                 ? declared.unit()
                 : link.unit();

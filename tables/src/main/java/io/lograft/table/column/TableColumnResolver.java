@@ -133,7 +133,7 @@ final class TableColumnResolver {
     }
 
     private boolean holds(TableColumnLink link, TableValueType.Field field) {
-        TableValueType innermost = field.shape().innermost();
+        TableValueType innermost = TableValueType.innermost(field.shape());
         boolean hasOtherUnit = innermost instanceof TableValueType.Declared declared
                 && !link.unit().isEmpty()
                 && !link.unit().equals(declared.unit());

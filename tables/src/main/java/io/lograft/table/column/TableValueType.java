@@ -75,11 +75,11 @@ public sealed interface TableValueType {
     }
 
     /** Returns the type within all lists and maps. */
-    default TableValueType innermost() {
-        return switch (this) {
-            case ListOf list -> list.element().innermost();
-            case MapOf map -> map.value().innermost();
-            default -> this;
+    static TableValueType innermost(TableValueType shape) {
+        return switch (shape) {
+            case ListOf list -> innermost(list.element());
+            case MapOf map -> innermost(map.value());
+            default -> shape;
         };
     }
 }

@@ -40,7 +40,10 @@ final class ColumnConversions {
     }
 
     static LocalDate date(long epochDay) {
-        return LocalDate.ofEpochDay(Math.toIntExact(epochDay));
+        if (epochDay < Integer.MIN_VALUE || epochDay > Integer.MAX_VALUE) {
+            throw new DateTimeException("the date " + epochDay + " is out of range");
+        }
+        return LocalDate.ofEpochDay(epochDay);
     }
 
     /** Parses a time with an offset, as in RFC 3339, and drops the nanoseconds. */
