@@ -1,8 +1,8 @@
 package io.lograft.table;
 
-import java.time.Instant;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -13,9 +13,11 @@ final class IcebergCommitRecordBuffer {
     private static final int OBJECT_BYTES = 96;
 
     /** Many readers fail for a whole table if one timestamp lies outside the years 1 to 9999. */
-    private static final long TIMESTAMP_MS_MIN = Instant.parse("0001-01-01T00:00:00Z").toEpochMilli();
+    private static final long TIMESTAMP_MS_MIN =
+            Instant.parse("0001-01-01T00:00:00Z").toEpochMilli();
 
-    private static final long TIMESTAMP_MS_MAX = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
+    private static final long TIMESTAMP_MS_MAX =
+            Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
     /** A copy of a record, which would otherwise keep its whole batch in memory. */
     @SuppressWarnings("ArrayRecordComponent") // None is compared.

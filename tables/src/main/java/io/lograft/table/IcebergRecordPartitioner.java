@@ -39,10 +39,14 @@ final class IcebergRecordPartitioner {
 
     /** The columns that need no decoding, in the form that Iceberg's transforms take. */
     private static final Map<String, Function<Entry, Object>> OF_RECORD = Map.of(
-            IcebergMetadataColumns.TIMESTAMP, record -> record.hasTimestamp() ? record.timestampMs() * 1_000 : null,
-            IcebergMetadataColumns.PARTITION, Entry::partition,
-            IcebergMetadataColumns.OFFSET, Entry::offset,
-            IcebergMetadataColumns.KEY, record -> internal(record.key()));
+            IcebergMetadataColumns.TIMESTAMP,
+            record -> record.hasTimestamp() ? record.timestampMs() * 1_000 : null,
+            IcebergMetadataColumns.PARTITION,
+            Entry::partition,
+            IcebergMetadataColumns.OFFSET,
+            Entry::offset,
+            IcebergMetadataColumns.KEY,
+            record -> internal(record.key()));
 
     /** Decodes a record, and adds the columns that the table lacks for it. */
     interface RowSource {
@@ -73,7 +77,8 @@ final class IcebergRecordPartitioner {
         Schema schema = spec.schema();
         Map<Integer, Integer> parents = TypeUtil.indexParents(schema.asStruct());
         List<Types.NestedField> columns = new ArrayList<>();
-        for (int id : spec.fields().stream().map(PartitionField::sourceId).distinct().toList()) {
+        for (int id :
+                spec.fields().stream().map(PartitionField::sourceId).distinct().toList()) {
             List<Integer> path = new ArrayList<>();
             for (Integer step = id; step != null; step = parents.get(step)) {
                 path.addFirst(step);
@@ -145,7 +150,9 @@ final class IcebergRecordPartitioner {
     private static Object valueAt(Record row, List<Integer> path) {
         Object value = row;
         for (int id : path) {
-            value = value instanceof Record struct ? struct.getField(struct.struct().field(id).name()) : null;
+            value = value instanceof Record struct
+                    ? struct.getField(struct.struct().field(id).name())
+                    : null;
         }
         return value;
     }

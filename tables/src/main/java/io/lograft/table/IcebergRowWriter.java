@@ -1,11 +1,10 @@
 package io.lograft.table;
 
-import io.lograft.table.decode.TableRecordDecoder;
-import org.apache.iceberg.PartitionKey;
-import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergPartitionWriter;
 import io.lograft.table.lake.IcebergTable;
+import io.lograft.table.lake.IcebergTableLayout;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.PartitionKey;
 import org.apache.iceberg.data.GenericRecord;
 
 /** Writes the records of one Iceberg commit to Parquet files. Each row is fully decoded before it is written. */
@@ -42,7 +42,8 @@ final class IcebergRowWriter {
     /** Writes and removes all buffered records, and returns the files. */
     List<DataFile> write(IcebergCommitRecordBuffer round, IcebergTableLayout layout) throws IOException {
         rows.requireUsableSetup(round.records());
-        IcebergRecordPartitioner.Groups groups = IcebergRecordPartitioner.group(table, layout, round.records(), rows::rowOf);
+        IcebergRecordPartitioner.Groups groups =
+                IcebergRecordPartitioner.group(table, layout, round.records(), rows::rowOf);
         round.records().clear();
         List<DataFile> files = new ArrayList<>();
         for (Map.Entry<PartitionKey, Deque<IcebergCommitRecordBuffer.Entry>> group :

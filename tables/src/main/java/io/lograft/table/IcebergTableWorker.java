@@ -103,7 +103,9 @@ final class IcebergTableWorker {
         running.values()
                 .removeIf(one -> one.task().isStopping() && !one.thread().isAlive());
         // The core of an ended task only remembers whether one of the first topics has used up its adoption.
-        cores.keySet().removeIf(topic -> !running.containsKey(topic) && !setup.firstTopics().contains(topic));
+        cores.keySet()
+                .removeIf(topic ->
+                        !running.containsKey(topic) && !setup.firstTopics().contains(topic));
         setup.memory().divideAmong(assigned.size());
         assigned.stream().filter(topic -> !running.containsKey(topic)).forEach(this::start);
     }

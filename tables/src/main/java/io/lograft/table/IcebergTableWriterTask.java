@@ -1,7 +1,5 @@
 package io.lograft.table;
 
-import io.lograft.table.lake.IcebergErrorRowReplacer;
-import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
@@ -13,8 +11,10 @@ import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicState;
 import io.lograft.table.decode.TableRecordDecoder;
+import io.lograft.table.lake.IcebergErrorRowReplacer;
 import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.IcebergTableCatalog;
+import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.lake.IcebergTableMaintenance;
 import java.io.IOException;
 import java.time.Duration;
@@ -172,7 +172,8 @@ final class IcebergTableWriterTask implements Runnable {
             case TableCommitCore.Stop stopped -> backOff(State.STOPPED, stopped.reason());
             case TableCommitCore.Wait waiting -> backOff(State.WAITING, waiting.reason());
             case TableCommitCore.ReadFrom start -> {
-                source.startAt(topicState.origin(), start.marks(), setup.memory().prefetchBytes());
+                source.startAt(
+                        topicState.origin(), start.marks(), setup.memory().prefetchBytes());
                 proven = new HashMap<>(start.marks());
                 transfer(catalog, topicState);
                 maintainIfDue(catalog, topicState);
@@ -269,7 +270,10 @@ final class IcebergTableWriterTask implements Runnable {
                 return true;
             }
             boolean isDue = nowNs - startNs >= job.commitInterval().toNanos() && (isAtEnd || backlogLeft > 0);
-            if (isDue || isStopping() || setup.memory().isFull(round.sizeBytes()) || round.records().size() >= roundRecordsMax) {
+            if (isDue
+                    || isStopping()
+                    || setup.memory().isFull(round.sizeBytes())
+                    || round.records().size() >= roundRecordsMax) {
                 return false;
             }
             if (nowNs - checkedNs >= Duration.ofSeconds(1).toNanos()) {
@@ -364,7 +368,9 @@ final class IcebergTableWriterTask implements Runnable {
         }
         try {
             IcebergTableMaintenance.run(
-                    catalog.load(topicState.origin()), InstantSource.system(), setup.memory().writers());
+                    catalog.load(topicState.origin()),
+                    InstantSource.system(),
+                    setup.memory().writers());
             maintenanceFailure = "";
         } catch (IOException | RuntimeException failed) {
             maintenanceFailure = "the upkeep has failed, and will be tried again: " + TableFailureFormatter.of(failed);

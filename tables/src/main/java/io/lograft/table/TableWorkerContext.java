@@ -1,8 +1,5 @@
 package io.lograft.table;
 
-import java.util.stream.Stream;
-import java.util.List;
-import io.lograft.client.TopicListing;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
@@ -14,6 +11,7 @@ import io.lograft.cli.StartupRetry;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.client.Lograft;
+import io.lograft.client.TopicListing;
 import io.lograft.table.lake.IcebergRestCatalogClient;
 import io.lograft.table.lake.IcebergTableCatalog;
 import io.lograft.table.lake.LocalTableFileStore;
@@ -24,12 +22,14 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The options, clients, file store and memory budget of a table worker, the process that writes topics to Iceberg
@@ -76,11 +76,13 @@ record TableWorkerContext(
     }
 
     private static List<String> topicsOf(IcebergExportParameters job, CliContext context, Lograft cluster) {
-        List<String> listed = cluster.admin().listTopics().stream().map(TopicListing::name).toList();
+        List<String> listed =
+                cluster.admin().listTopics().stream().map(TopicListing::name).toList();
         job.topics().stream()
                 .filter(topic -> !listed.contains(topic))
                 .forEach(topic -> context.checkTopic(cluster, topic));
-        List<String> topics = Stream.concat(job.topics().stream(), listed.stream().filter(job::matchesPattern))
+        List<String> topics = Stream.concat(
+                        job.topics().stream(), listed.stream().filter(job::matchesPattern))
                 .distinct()
                 .toList();
         if (topics.isEmpty() && job.isUntilEnd()) {

@@ -1,6 +1,5 @@
 package io.lograft.table;
 
-import java.util.regex.Pattern;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.client.Consumer;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -49,7 +49,10 @@ final class TableWorkerGroupMember implements AutoCloseable {
                         .build());
         // A job writes only the topics of its start, so it must not be given later ones.
         List<String> topics = job.isUntilEnd() ? firstTopics : job.topics();
-        String pattern = job.topicPattern().filter(any -> !job.isUntilEnd()).map(Pattern::pattern).orElse("");
+        String pattern = job.topicPattern()
+                .filter(any -> !job.isUntilEnd())
+                .map(Pattern::pattern)
+                .orElse("");
         member.subscribe(topics, pattern, new RebalanceListener() {
             @Override
             public void onAssigned(Set<TopicPartition> partitions) {
@@ -63,7 +66,8 @@ final class TableWorkerGroupMember implements AutoCloseable {
     /** Takes part in rebalances for this long, and returns the worker's topics. */
     Set<String> poll(Duration time) {
         member.poll(time);
-        Set<String> topics = member.assignment().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<String> topics =
+                member.assignment().stream().map(TopicPartition::topic).collect(Collectors.toSet());
         published.keySet().removeIf(topic -> !topics.contains(topic));
         return topics;
     }

@@ -59,7 +59,8 @@ final class TableWorkerMemoryBudget {
      * room.
      */
     boolean isFull(long roundBytes) {
-        return roundBytes >= ROUND_BYTES_MAX || (roundBytes >= recordBytesMax / tableCount && recordBytes.get() >= recordBytesMax);
+        return roundBytes >= ROUND_BYTES_MAX
+                || (roundBytes >= recordBytesMax / tableCount && recordBytes.get() >= recordBytesMax);
     }
 
     /** Hold a permit while files are in memory. Take it after the lease for metadata, never before. */

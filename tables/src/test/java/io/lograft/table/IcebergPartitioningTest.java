@@ -101,7 +101,8 @@ class IcebergPartitioningTest {
     @Test
     void anEmptyTableOfTheOwnerIsFilledWithItsPartitioning() throws Exception {
         Schema schema = new Schema(optional(1, "region", Types.StringType.get()));
-        rig.lake.createAsOwner(schema, PartitionSpec.builderFor(schema).identity("region").build());
+        rig.lake.createAsOwner(
+                schema, PartitionSpec.builderFor(schema).identity("region").build());
         rig.avroFields(REGION).value("{'region':'eu'}").value("{'region':'us'}");
 
         assertThat(files()).containsExactly("region=eu 1", "region=us 1");

@@ -1,7 +1,6 @@
 package io.lograft.table;
 
 import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
-import org.apache.iceberg.expressions.Expressions;
 import static io.lograft.broker.schema.format.SchemaFormat.JSON;
 import static io.lograft.broker.schema.format.SchemaFormat.PROTOBUF;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +52,9 @@ class TableColumnLinksTest {
     @Test
     void anAvroAliasIsRemembered() throws Exception {
         rig.avroFields("{'name':'mail','type':'string'}").value("{'mail':'a'}");
-        rig.avroFields("{'name':'email','type':'string','aliases':['mail']}").value("{'email':'b'}").commit();
+        rig.avroFields("{'name':'email','type':'string','aliases':['mail']}")
+                .value("{'email':'b'}")
+                .commit();
         rig.avroFields("{'name':'email','type':'string'}").value("{'email':'c'}");
 
         assertThat(rig.rows()).containsExactly("(mail=a)", "(mail=b)", "(mail=c)");
@@ -99,7 +101,9 @@ class TableColumnLinksTest {
             String columns = IntStream.range(0, count)
                     .mapToObj(number -> "optional bool c" + number + " = " + (number + 1) + ";")
                     .collect(Collectors.joining());
-            rig.schema(PROTOBUF, "syntax = 'proto3'; message E { V before = 1; V after = 2; } message V {" + columns + "}")
+            rig.schema(
+                            PROTOBUF,
+                            "syntax = 'proto3'; message E { V before = 1; V after = 2; } message V {" + columns + "}")
                     .value("{'after':{'c0':true}}");
         }
 
@@ -119,7 +123,11 @@ class TableColumnLinksTest {
 
     @Test
     void namesThatParquetOrAPartitionFieldHaveGetAnother() throws Exception {
-        rig.lake.table().updateSpec().addField("shard", Expressions.bucket("_key", 2)).commit();
+        rig.lake
+                .table()
+                .updateSpec()
+                .addField("shard", Expressions.bucket("_key", 2))
+                .commit();
         rig.schema(JSON, """
                 {'properties':{'1st':{'type':'string'},'_1st':{'type':'string'},'shard':{'type':'string'}}}
                 """).value("{'1st':'a','_1st':'b','shard':'c'}").commit();

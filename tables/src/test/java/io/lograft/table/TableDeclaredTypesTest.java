@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Test;
 
 /** Dates, times and decimals in each format, and fields that do not fit their columns. */
 class TableDeclaredTypesTest {
-    private static final String ROW = "(born=2022-01-08 made=2024-11-13T14:38:32.229224 paid=2024-11-13T14:38:32.229224Z"
-            + " opens=00:00:01.5 total=19.990000000000000000";
+    private static final String ROW =
+            "(born=2022-01-08 made=2024-11-13T14:38:32.229224 paid=2024-11-13T14:38:32.229224Z"
+                    + " opens=00:00:01.5 total=19.990000000000000000";
 
     private final TableRig rig = new TableRig();
 
@@ -98,7 +99,8 @@ class TableDeclaredTypesTest {
                 {'name':'id','type':'int'},
                 {'name':'l','type':{'type':'array','items':{'type':'string','connect.name':'io.debezium.time.ZonedTimestamp'}}}
                 """).value("{'id':1,'l':['infinity','1970-01-01T00:00:00Z']}");
-        rig.schema(JSON, "{'additionalProperties':false,'properties':{'n':{'type':'integer'},'id':{'type':'integer'}}}");
+        rig.schema(
+                JSON, "{'additionalProperties':false,'properties':{'n':{'type':'integer'},'id':{'type':'integer'}}}");
         for (String odd : List.of("'n':18446744073709551615", "'n':{'a':[1]}", "'m':[{}]")) {
             rig.payload(("{" + odd + ",'id':2}").replace('\'', '"').getBytes(UTF_8));
         }

@@ -1,11 +1,5 @@
 package io.lograft.table;
 
-import org.apache.iceberg.data.Record;
-import io.lograft.table.lake.TestLake;
-import java.time.InstantSource;
-import io.lograft.record.RecordHeader;
-import java.util.stream.IntStream;
-import java.util.List;
 import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,8 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
+import io.lograft.record.RecordHeader;
+import io.lograft.table.lake.TestLake;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.iceberg.data.Record;
 import org.junit.jupiter.api.Test;
 
 /** Values without a schema id, keys, and mistakes of the setup. */
@@ -45,7 +45,8 @@ class TableDecodingTest {
         rig.avroFields("{'name':'net','type':'int'},{'name':'tax','type':'int'},{'name':'tip','type':'int'}");
         rig.raw(first).raw(rig.payloadOf("{'net':1,'tax':2,'tip':3}")).commit();
 
-        rig.avroFields("{'name':'tax','type':'int'},{'name':'net','type':'int'}").raw(first);
+        rig.avroFields("{'name':'tax','type':'int'},{'name':'net','type':'int'}")
+                .raw(first);
         assertThatThrownBy(rig::commit).hasMessageContainingAll("versions 1 and 3", "--subject-version");
         rig.subjectVersion = Optional.of(1);
 
@@ -54,7 +55,9 @@ class TableDecodingTest {
 
     @Test
     void jsonWithoutASchemaIsText() throws Exception {
-        rig.plain(" {'id': 7}").plain("{'schema':{'type':'object'},'payload':1}").plain("{'cut");
+        rig.plain(" {'id': 7}")
+                .plain("{'schema':{'type':'object'},'payload':1}")
+                .plain("{'cut");
 
         assertThat(rig.rows())
                 .containsExactly(
@@ -84,13 +87,16 @@ class TableDecodingTest {
     void connectsJsonHasTheColumnsOfItsOwnSchema() throws Exception {
         String id = "{'field':'id','type':'int32','optional':false}";
         byte[] key = CONNECT.formatted(id, "{'id':1}").replace('\'', '"').getBytes(UTF_8);
-        rig.plain(CONNECT.formatted(id, "{'id':1}")).plain(CONNECT.formatted(id + """
+        rig.plain(CONNECT.formatted(id, "{'id':1}"))
+                .plain(CONNECT.formatted(
+                        id + """
                 ,{'field':'price','type':'bytes','name':'org.apache.kafka.connect.data.Decimal','parameters':{'scale':'2'}},
                 {'field':'day','type':'int32','name':'org.apache.kafka.connect.data.Date'},{'field':'b','type':'bytes'},
                 {'field':'l','type':'array','items':{'type':'double'}},
                 {'field':'m','type':'map','keys':{'type':'string'},'values':{'type':'boolean'}}
                 """, "{'id':2,'price':'B88=','day':1,'b':'AQ==','l':[0.5,'NaN'],'m':{'k':true}}"));
-        rig.plain("{'payload':'text','schema':{'type':'string','optional':true}}").keyed(key, null);
+        rig.plain("{'payload':'text','schema':{'type':'string','optional':true}}")
+                .keyed(key, null);
 
         assertThat(rig.rows())
                 .containsExactly(
@@ -127,7 +133,8 @@ class TableDecodingTest {
     void rowsWithErrorsAreDecodedAgain() throws Exception {
         byte[] good = rig.avroFields("{'name':'id','type':'int'}").encoded("{'id':1}");
         List<RecordHeader> headers = List.of(new RecordHeader("__value_schema_id", new byte[] {0, 0, 0, 0, 2}));
-        rig.raw(good).add(new IcebergCommitRecordBuffer.Entry(3, 1, 2, 1_500, new byte[] {9}, new byte[] {2, 'x'}, headers));
+        rig.raw(good)
+                .add(new IcebergCommitRecordBuffer.Entry(3, 1, 2, 1_500, new byte[] {9}, new byte[] {2, 'x'}, headers));
         rig.payload(new byte[0]).commit();
         List<Object> before = metadataOf(rig.lake.rows().get(1));
         assertThat(decodeAgain()).isZero();
@@ -137,7 +144,9 @@ class TableDecodingTest {
 
         assertThat(rig.lake.load().position().errorRows()).isOne();
         assertThat(metadataOf(rig.lake.rows().get(1))).isEqualTo(before);
-        assertThat(rig.rows()).map(row -> row.replaceAll("=it is .*", "")).containsExactly("(id=1)", "(name=x)", "(_error");
+        assertThat(rig.rows())
+                .map(row -> row.replaceAll("=it is .*", ""))
+                .containsExactly("(id=1)", "(name=x)", "(_error");
     }
 
     private long decodeAgain() throws Exception {

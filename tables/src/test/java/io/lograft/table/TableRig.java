@@ -1,13 +1,5 @@
 package io.lograft.table;
 
-import org.apache.iceberg.UpdateSchema;
-import java.util.function.UnaryOperator;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.IntStream;
-import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
-import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
-import io.lograft.cli.table.IcebergDecodingParameters;
-import io.lograft.table.lake.IcebergTableLayout;
 import com.google.gson.JsonObject;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -15,18 +7,26 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
+import io.lograft.cli.table.IcebergDecodingParameters;
+import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
+import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergTable;
+import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.lake.TestLake;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
@@ -97,7 +97,11 @@ final class TableRig {
         IcebergRowWriter writer = new IcebergRowWriter(table, decoder(), TestLake.NOW);
         List<DataFile> files = writer.write(round, layout);
         round = new IcebergCommitRecordBuffer();
-        table.append(TestLake.commitOf(table.position(), offset).plusErrorRows(table.position().errorRows() + writer.errorRows()), files, TestLake.NOW);
+        table.append(
+                TestLake.commitOf(table.position(), offset)
+                        .plusErrorRows(table.position().errorRows() + writer.errorRows()),
+                files,
+                TestLake.NOW);
         return files;
     }
 

@@ -13,9 +13,9 @@ import io.lograft.cli.Deadline;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
-import io.lograft.model.Isolation;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetReset;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,9 @@ final class InferSchemaCommand extends ConnectedCommand {
             throw new CliFailure("INVALID_RECORD", "the sample of " + topic + " has no JSON value");
         }
         if (skipped > 0) {
-            context.err().println("warning: skipped " + skipped + " of " + (skipped + values) + " values, which are no JSON");
+            context.err()
+                    .println(
+                            "warning: skipped " + skipped + " of " + (skipped + values) + " values, which are no JSON");
         }
         JsonObject schema = new JsonObject();
         schema.addProperty("$schema", "http://json-schema.org/draft-07/schema#");
@@ -85,7 +87,8 @@ final class InferSchemaCommand extends ConnectedCommand {
         consumer.beginningOffsets(partitions)
                 .forEach((partition, start) -> consumer.seek(partition, Math.max(start, ends.get(partition) - sample)));
         Deadline deadline = new Deadline(READ_MAX);
-        while (!deadline.isExpired() && partitions.stream().anyMatch(each -> consumer.position(each) < ends.get(each))) {
+        while (!deadline.isExpired()
+                && partitions.stream().anyMatch(each -> consumer.position(each) < ends.get(each))) {
             for (ConsumerRecord record : consumer.poll(Duration.ofMillis(200))) {
                 if (record.value() != null) {
                     add(new String(record.value(), StandardCharsets.UTF_8));

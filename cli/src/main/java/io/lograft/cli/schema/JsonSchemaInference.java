@@ -41,7 +41,8 @@ final class JsonSchemaInference {
             case JsonObject object -> addObject(object);
             case JsonArray array -> addArray(array);
             case JsonPrimitive scalar when scalar.isBoolean() -> types.add("boolean");
-            case JsonPrimitive scalar when scalar.isNumber() ->
+            case JsonPrimitive scalar
+            when scalar.isNumber() ->
                 types.add(INTEGER.matcher(scalar.getAsString()).matches() ? "integer" : "number");
             case JsonPrimitive text -> {
                 types.add("string");

@@ -1,14 +1,14 @@
 package io.lograft.cli.table;
 
-import java.util.regex.Pattern;
-import java.util.Map;
-import java.util.HashMap;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The parameters of one {@code table run}: which topics to write to Iceberg tables, where and how. The command's
@@ -41,7 +41,9 @@ public record IcebergExportParameters(
     /** As for a consumer, a pattern matches no internal topic. */
     public boolean matchesPattern(String topic) {
         return !topic.startsWith("__")
-                && topicPattern.filter(pattern -> pattern.matcher(topic).matches()).isPresent();
+                && topicPattern
+                        .filter(pattern -> pattern.matcher(topic).matches())
+                        .isPresent();
     }
 
     /** Returns the name of a topic's table, without its namespace or directory. */

@@ -54,7 +54,9 @@ public record IcebergTableDestination(Optional<String> url, Optional<String> cat
     }
 
     private static String hashOf(String text) {
-        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString().substring(0, 8);
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .substring(0, 8);
     }
 
     /** Returns a table's full name in the catalog, or its location if there is no catalog. */

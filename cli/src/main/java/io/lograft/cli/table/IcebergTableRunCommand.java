@@ -1,7 +1,5 @@
 package io.lograft.cli.table;
 
-import java.util.regex.Pattern;
-import java.util.HashMap;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
@@ -10,11 +8,13 @@ import io.lograft.cli.StartTimeoutOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -36,8 +36,7 @@ public record TopicNameTemplate(String text) {
                 .filter(Matcher::matches)
                 .map(match -> Objects.requireNonNullElse(match.group(number), ""))
                 .orElseThrow(() -> new CliFailure(
-                        CliFailure.USAGE,
-                        "'" + text + "' needs a --topic-pattern that matches topic " + topic));
+                        CliFailure.USAGE, "'" + text + "' needs a --topic-pattern that matches topic " + topic));
     }
 
     /** Throws if the pattern lacks a group that the template names, so that no later topic can fail for that. */

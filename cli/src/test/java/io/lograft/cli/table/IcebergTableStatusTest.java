@@ -1,12 +1,12 @@
 package io.lograft.cli.table;
 
-import io.lograft.broker.group.GroupMemberIdentity;
-import io.lograft.broker.group.GroupHeartbeatSizeValidator;
-import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupHeartbeatSizeValidator;
+import io.lograft.broker.group.GroupMemberIdentity;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -40,7 +40,8 @@ class IcebergTableStatusTest {
 
         assertThat(IcebergTableStatus.topicsIn(IcebergTableStatus.clientIdFor(List.of("a", "b", longest))))
                 .containsExactly("a", "b");
-        assertThat(IcebergTableStatus.topicsIn(IcebergTableStatus.clientIdFor(List.of(longest, "a")))).isEmpty();
+        assertThat(IcebergTableStatus.topicsIn(IcebergTableStatus.clientIdFor(List.of(longest, "a"))))
+                .isEmpty();
     }
 
     @Test
@@ -48,7 +49,8 @@ class IcebergTableStatusTest {
         for (int length = 1; length <= 249; length++) {
             String clientId = IcebergTableStatus.clientIdFor(Collections.nCopies(300, "t".repeat(length)));
 
-            assertThat(GroupHeartbeatSizeValidator.ofIdentity(new GroupMemberIdentity("m", "", clientId, ""))).isEmpty();
+            assertThat(GroupHeartbeatSizeValidator.ofIdentity(new GroupMemberIdentity("m", "", clientId, "")))
+                    .isEmpty();
         }
     }
 

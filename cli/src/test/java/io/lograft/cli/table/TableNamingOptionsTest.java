@@ -12,7 +12,8 @@ class TableNamingOptionsTest {
 
     @Test
     void aTemplateHasTheTopicAndTheGroupsOfThePattern() {
-        assertThat(new TopicNameTemplate("{topic} {sql_topic} {2}_{1} {other}").expand("shop.public.Line-items", PATTERN))
+        assertThat(new TopicNameTemplate("{topic} {sql_topic} {2}_{1} {other}")
+                        .expand("shop.public.Line-items", PATTERN))
                 .isEqualTo("shop.public.Line-items shop_public_line_items Line-items_public {other}");
         assertThatThrownBy(() -> new TopicNameTemplate("{3}").requireGroupsIn(PATTERN))
                 .hasMessageContaining("has group 3");

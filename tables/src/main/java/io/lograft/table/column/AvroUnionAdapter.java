@@ -1,12 +1,12 @@
 package io.lograft.table.column;
 
-import java.util.function.ToLongFunction;
-import java.util.Optional;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.iceberg.types.Type;
@@ -64,9 +64,8 @@ final class AvroUnionAdapter {
      * before the union. Returns empty if there is none.
      */
     static Optional<TableValueType.Field> topLevelBranch(TableValueType.Struct union, TableColumnResolver top) {
-        ToLongFunction<TableValueType.Field> fit = branch -> branch.shape() instanceof TableValueType.Struct record
-                ? countWithColumns(record, top)
-                : 0;
+        ToLongFunction<TableValueType.Field> fit =
+                branch -> branch.shape() instanceof TableValueType.Struct record ? countWithColumns(record, top) : 0;
         return union.fields().stream()
                 .filter(branch -> top.columnsOf(branch).isEmpty() && fit.applyAsLong(branch) > 0)
                 .max(Comparator.comparingLong(fit));

@@ -1,12 +1,12 @@
 package io.lograft.table.column;
 
-import java.util.Optional;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.data.GenericRecord;
@@ -30,7 +30,9 @@ public final class IcebergColumnMapping {
             for (Slot slot : slots) {
                 Object value = values[slot.index()];
                 if (value != null) {
-                    row.set(slot.position(), slot.conversion().apply(slot.fromField().apply(value)));
+                    row.set(
+                            slot.position(),
+                            slot.conversion().apply(slot.fromField().apply(value)));
                 }
             }
         }

@@ -36,7 +36,8 @@ public final class IcebergMetadataColumns {
     private static final String OF_RECORD = " of the record)";
 
     /** The type of a row's part that has only the name of the value's Protobuf message. */
-    public static final TableValueType.Struct MESSAGE = own(MESSAGE_TYPE, TableValueType.STRING, "(message" + OF_RECORD);
+    public static final TableValueType.Struct MESSAGE =
+            own(MESSAGE_TYPE, TableValueType.STRING, "(message" + OF_RECORD);
 
     public static final Schema SCHEMA = new Schema(
             optional(1, PARTITION, Types.IntegerType.get(), "The record's partition"),

@@ -33,8 +33,8 @@ record TableColumnLink(int id, int parentId, String name, boolean isJson, List<S
 
     /** Returns the comment of a new column, or null. */
     static String docFor(TableValueType.Field field) {
-        String doc = (field.shape().innermost() instanceof TableValueType.AsJson ? JSON_DOC + " " : "")
-                + field.identity();
+        String doc =
+                (field.shape().innermost() instanceof TableValueType.AsJson ? JSON_DOC + " " : "") + field.identity();
         return doc.isEmpty() ? null : doc.strip();
     }
 

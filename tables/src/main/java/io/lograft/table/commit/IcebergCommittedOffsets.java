@@ -1,14 +1,14 @@
 package io.lograft.table.commit;
 
-import java.util.List;
-import java.util.ArrayList;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -109,9 +109,7 @@ public record IcebergCommittedOffsets(
         }
         Map<String, Map<Integer, TableSourceOffset>> former = new LinkedHashMap<>();
         if (json.has("former")) {
-            json.getAsJsonObject("former")
-                    .asMap()
-                    .forEach((id, last) -> former.put(id, decodeMarks(last)));
+            json.getAsJsonObject("former").asMap().forEach((id, last) -> former.put(id, decodeMarks(last)));
         }
         return new IcebergCommittedOffsets(
                 new TableSourceTopicId(

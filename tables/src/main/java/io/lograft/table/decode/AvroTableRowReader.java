@@ -1,12 +1,12 @@
 package io.lograft.table.decode;
 
-import io.lograft.table.column.FlawedValue;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.avro.AvroSchema;
+import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import java.io.IOException;
@@ -108,7 +108,8 @@ final class AvroTableRowReader implements PayloadTableRowReader {
         return switch (type.getType()) {
             case ARRAY -> branchName(type.getElementType());
             case MAP -> branchName(type.getValueType());
-            case UNION -> branchesOf(type).size() == 1 ? branchName(branchesOf(type).getFirst()) : "";
+            case UNION ->
+                branchesOf(type).size() == 1 ? branchName(branchesOf(type).getFirst()) : "";
             default -> type.getName();
         };
     }

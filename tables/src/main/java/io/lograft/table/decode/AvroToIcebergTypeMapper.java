@@ -50,7 +50,8 @@ final class AvroToIcebergTypeMapper {
     private static AvroFieldDecoder ofInt(Schema type, String logical) {
         return switch (logical) {
             case "date" -> counted(TableValueType.DATE, ColumnConversions::date);
-            case "time-millis" -> counted(TableValueType.STRING, count -> ColumnConversions.timeOfDay(count, 1_000_000));
+            case "time-millis" ->
+                counted(TableValueType.STRING, count -> ColumnConversions.timeOfDay(count, 1_000_000));
             default -> named(type, new AvroFieldDecoder(TableValueType.INT, BinaryDecoder::readInt));
         };
     }

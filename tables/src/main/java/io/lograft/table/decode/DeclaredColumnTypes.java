@@ -1,6 +1,5 @@
 package io.lograft.table.decode;
 
-import org.apache.iceberg.util.ByteBuffers;
 import io.lograft.table.column.TableValueType;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -13,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.types.Types;
+import org.apache.iceberg.util.ByteBuffers;
 
 /**
  * Gives Iceberg column types to the dates, times and decimals that Kafka Connect and Debezium declare by a name, such as

@@ -1,13 +1,13 @@
 package io.lograft.table.decode;
 
-import java.util.LinkedHashSet;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +45,10 @@ final class JsonSchemaColumnTypeResolver {
         this.visits = earlierVisits;
         add(schema);
         boolean isUndecided = type().isEmpty() ? types.isEmpty() : type().equals("object");
-        if (!choices.isEmpty() && isUndecided && properties.isEmpty() && !otherProperties().isObject()) {
+        if (!choices.isEmpty()
+                && isUndecided
+                && properties.isEmpty()
+                && !otherProperties().isObject()) {
             mergeChoices();
         }
     }
@@ -133,7 +136,9 @@ final class JsonSchemaColumnTypeResolver {
             add(others.getFirst());
         } else if (!others.isEmpty()) {
             choices = others;
-            identity = properties.isEmpty() && items.isMissingNode() && !otherProperties.isObject() ? alternatives : identity;
+            identity = properties.isEmpty() && items.isMissingNode() && !otherProperties.isObject()
+                    ? alternatives
+                    : identity;
         }
     }
 

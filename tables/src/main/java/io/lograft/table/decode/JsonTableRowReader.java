@@ -1,10 +1,5 @@
 package io.lograft.table.decode;
 
-import java.util.function.UnaryOperator;
-import java.util.Optional;
-import org.apache.iceberg.types.Types;
-import java.math.BigDecimal;
-import io.lograft.table.column.FlawedValue;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -14,17 +9,22 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import org.apache.iceberg.types.Types;
 
 /**
  * Decodes JSON payloads into Iceberg column values, using a JSON Schema. A value of another type is flawed. Undeclared
@@ -148,10 +148,12 @@ final class JsonTableRowReader implements PayloadTableRowReader {
                 new TableValueType.Declared(
                         new TableValueType.Scalar(type), toType, TableValueType.DOUBLE, toDouble, ""),
                 in -> switch (in.currentToken()) {
-                    case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> ColumnConversions.orFlawed(in.getText(), BigDecimal::new);
+                    case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
+                        ColumnConversions.orFlawed(in.getText(), BigDecimal::new);
                     case VALUE_STRING ->
                         ColumnConversions.orFlawed(
-                                in.getText(), text -> ColumnConversions.number(DeclaredColumnTypes.bytesOf(text), scale));
+                                in.getText(),
+                                text -> ColumnConversions.number(DeclaredColumnTypes.bytesOf(text), scale));
                     default -> misfit(in, "a decimal");
                 });
     }
@@ -184,7 +186,8 @@ final class JsonTableRowReader implements PayloadTableRowReader {
                     values[index] = parts.get(index).read(in);
                 } else if (isOpen) {
                     others = others == null ? new StringJoiner(",", "{", "}") : others;
-                    others.add("\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + text(in));
+                    others.add(
+                            "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + text(in));
                 } else {
                     forbidden = name;
                     in.skipChildren();
@@ -196,7 +199,8 @@ final class JsonTableRowReader implements PayloadTableRowReader {
             return forbidden == null
                     ? values
                     : new FlawedValue(
-                            values, "the schema allows no property '" + PayloadDecodeException.shortened(forbidden) + "'");
+                            values,
+                            "the schema allows no property '" + PayloadDecodeException.shortened(forbidden) + "'");
         });
     }
 

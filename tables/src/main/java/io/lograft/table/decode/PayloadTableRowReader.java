@@ -1,14 +1,14 @@
 package io.lograft.table.decode;
 
-import io.lograft.broker.schema.format.PayloadDecodeException;
-import java.util.function.Supplier;
-import java.nio.ByteBuffer;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.avro.AvroSchema;
 import io.lograft.broker.schema.format.json.JsonSchema;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /** Decodes the record payloads of one schema into Iceberg column values. */
 interface PayloadTableRowReader {

@@ -1,15 +1,14 @@
 package io.lograft.table.decode;
 
-import io.lograft.broker.schema.format.PayloadDecodeException;
-import java.util.function.Supplier;
-import io.lograft.table.column.FlawedValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
+import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.iceberg.types.Types;
 
 /**
@@ -145,8 +145,8 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
         return new Part(one.shape(), value -> {
             Message message = (Message) value;
             // A value of another type is among the unknown fields, and the default would be wrong.
-            boolean isAbsent = (hasPresence || message.getUnknownFields().hasField(field.getNumber()))
-                    && !message.hasField(field);
+            boolean isAbsent =
+                    (hasPresence || message.getUnknownFields().hasField(field.getNumber())) && !message.hasField(field);
             return isAbsent ? null : one.conversion().of(message.getField(field));
         });
     }

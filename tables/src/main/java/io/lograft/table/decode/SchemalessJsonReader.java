@@ -1,6 +1,5 @@
 package io.lograft.table.decode;
 
-import org.apache.iceberg.util.ByteBuffers;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -14,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.iceberg.util.ByteBuffers;
 
 /**
  * Decodes JSON that has no schema in a registry. Kafka Connect's {@code {"schema": …, "payload": …}} gets the columns
@@ -72,7 +72,9 @@ final class SchemalessJsonReader {
                 default -> in.skipChildren();
             }
         }
-        return count == 2 && schema != null && payload != null ? new Document(schema, payload) : new Document(null, null);
+        return count == 2 && schema != null && payload != null
+                ? new Document(schema, payload)
+                : new Document(null, null);
     }
 
     private static ByteBuffer skipValue(JsonParser in, byte[] bytes) throws IOException {

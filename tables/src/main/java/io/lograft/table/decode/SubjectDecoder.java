@@ -38,7 +38,8 @@ final class SubjectDecoder {
                         + chosen.map(number -> "version " + number + " of the ").orElse("") + "subject '" + subject
                         + "', which --subject names"));
         usual = PayloadTableRowReader.of(named, budgets);
-        List<Integer> numbers = chosen.isEmpty() && named instanceof AvroSchema ? registry.versions(subject) : List.of();
+        List<Integer> numbers =
+                chosen.isEmpty() && named instanceof AvroSchema ? registry.versions(subject) : List.of();
         if (numbers.size() > VERSIONS_MAX) {
             throw new IOException("the subject '" + subject + "' has more than " + VERSIONS_MAX
                     + " versions; name the writer's with --subject-version");

@@ -79,7 +79,9 @@ public final class TableRecordDecoder {
     public DecodingOutcome decodeValue(byte[] value, List<RecordHeader> headers) throws IOException {
         return switch (options.value()) {
             case AUTO -> byIdOrSubject(value, headers);
-            case JSON -> json(value).orElseGet(() -> new DecodingOutcome.Undecodable(null, "it is no JSON object or array", null));
+            case JSON ->
+                json(value)
+                        .orElseGet(() -> new DecodingOutcome.Undecodable(null, "it is no JSON object or array", null));
             case TEXT -> DecodingOutcome.of(null, () -> SchemalessJsonReader.text(value));
             case BYTES -> bytes(value);
         };
@@ -110,7 +112,9 @@ public final class TableRecordDecoder {
     private DecodingOutcome withoutSchema(byte[] value) throws IOException {
         if (valuesById.hasUsualSubject()) {
             return new DecodingOutcome.Undecodable(
-                    null, "it names no schema", "--subject " + KeyOrValue.VALUE.subject(topic) + " decodes such values");
+                    null,
+                    "it names no schema",
+                    "--subject " + KeyOrValue.VALUE.subject(topic) + " decodes such values");
         }
         return hasBytes ? bytes(value) : json(value).orElseGet(() -> bytes(value));
     }

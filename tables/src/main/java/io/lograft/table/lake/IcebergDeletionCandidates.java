@@ -1,9 +1,7 @@
 package io.lograft.table.lake;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Comparator;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +15,8 @@ import org.apache.iceberg.SnapshotParser;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.io.CloseableIterable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of an Iceberg table that may be deleted, unless a snapshot that stays turns out to have them. It reads each

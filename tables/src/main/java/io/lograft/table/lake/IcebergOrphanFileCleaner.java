@@ -29,12 +29,14 @@ final class IcebergOrphanFileCleaner {
     void run(Instant now) throws IOException {
         String anyFile = table.locationProvider().newDataLocation(IcebergDataFileName.PREFIX);
         String folder = anyFile.substring(0, anyFile.lastIndexOf('/'));
-        lake.files().store().list(
-                folder,
-                IcebergDataFileName.PREFIX + table.uuid(),
-                name -> IcebergDataFileName.of(name)
-                        .filter(file -> file.isOlderThan(IcebergDataFileName.ORPHAN_AGE, now))
-                        .ifPresent(old -> consider(name)));
+        lake.files()
+                .store()
+                .list(
+                        folder,
+                        IcebergDataFileName.PREFIX + table.uuid(),
+                        name -> IcebergDataFileName.of(name)
+                                .filter(file -> file.isOlderThan(IcebergDataFileName.ORPHAN_AGE, now))
+                                .ifPresent(old -> consider(name)));
         IcebergDeletionCandidates orphans = new IcebergDeletionCandidates(lake);
         sample.forEach(name -> orphans.add(folder + "/" + name));
         table.refresh();

@@ -1,21 +1,21 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.types.TypeUtil;
-import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.StructLike;
-import org.apache.iceberg.Schema;
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetWriter;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.types.TypeUtil;
 
 /**
  * Writes the rows of one partition of an Iceberg table to Parquet files, one file at a time.

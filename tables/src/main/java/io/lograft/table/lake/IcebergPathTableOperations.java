@@ -1,20 +1,16 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.util.LocationUtil;
-import org.apache.iceberg.inmemory.InMemoryOutputFile;
-import org.apache.iceberg.inmemory.InMemoryInputFile;
-import org.apache.iceberg.TableProperties;
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.util.Comparator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,10 +18,14 @@ import org.apache.iceberg.LocationProviders;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.inmemory.InMemoryInputFile;
+import org.apache.iceberg.inmemory.InMemoryOutputFile;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.LocationProvider;
+import org.apache.iceberg.util.LocationUtil;
 
 /**
  * Iceberg's {@code TableOperations} for a table without a catalog. The writer that creates
@@ -78,7 +78,10 @@ final class IcebergPathTableOperations implements TableOperations {
                 currentBytes = null;
             } else {
                 String url = metadataFileLocation(newest.getValue().first());
-                adopt(newest.getKey(), url, store.read(url).orElseThrow(() -> new IOException(url + " has disappeared")));
+                adopt(
+                        newest.getKey(),
+                        url,
+                        store.read(url).orElseThrow(() -> new IOException(url + " has disappeared")));
             }
             return current;
         } catch (IOException failed) {
@@ -166,7 +169,8 @@ final class IcebergPathTableOperations implements TableOperations {
         }
         int kept = current.propertyTryAsInt(
                 TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, TableProperties.METADATA_PREVIOUS_VERSIONS_MAX_DEFAULT);
-        for (NavigableSet<String> names : versions.headMap(version - Math.max(1, kept)).values()) {
+        for (NavigableSet<String> names :
+                versions.headMap(version - Math.max(1, kept)).values()) {
             for (String name : names) {
                 store.delete(metadataFileLocation(name));
             }
@@ -214,6 +218,8 @@ final class IcebergPathTableOperations implements TableOperations {
     }
 
     private static String normalized(String url) {
-        return LocationUtil.stripTrailingSlash(url).replaceFirst("^file:(//)?", "").replaceFirst("^s3[an]:", "s3:");
+        return LocationUtil.stripTrailingSlash(url)
+                .replaceFirst("^file:(//)?", "")
+                .replaceFirst("^s3[an]:", "s3:");
     }
 }

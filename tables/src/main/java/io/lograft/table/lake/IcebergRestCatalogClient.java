@@ -1,6 +1,5 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.exceptions.RESTException;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.TableSourceTopicId;
@@ -13,6 +12,7 @@ import org.apache.iceberg.catalog.SessionCatalog.SessionContext;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.exceptions.RESTException;
 import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
 import org.apache.iceberg.rest.RESTUtil;

@@ -1,25 +1,25 @@
 package io.lograft.table.lake;
 
-import java.util.BitSet;
-import org.apache.iceberg.util.StructLikeMap;
-import org.apache.iceberg.StructLike;
-import java.util.concurrent.Semaphore;
-import java.time.Duration;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.util.StructLikeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +84,8 @@ final class IcebergSmallFileMerger {
 
     private List<List<DataFile>> groups() throws IOException {
         int spec = table.spec().specId();
-        Map<StructLike, List<DataFile>> byPartition = StructLikeMap.create(table.spec().partitionType());
+        Map<StructLike, List<DataFile>> byPartition =
+                StructLikeMap.create(table.spec().partitionType());
         int count = 0;
         try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
             for (FileScanTask task : tasks) {
@@ -94,7 +95,8 @@ final class IcebergSmallFileMerger {
                         && task.deletes().isEmpty()
                         && IcebergDataFileName.of(file.location()).isPresent()
                         && count++ < CANDIDATES_MAX) {
-                    byPartition.computeIfAbsent(file.partition(), first -> new ArrayList<>())
+                    byPartition
+                            .computeIfAbsent(file.partition(), first -> new ArrayList<>())
                             .add(file);
                 }
             }
@@ -128,8 +130,7 @@ final class IcebergSmallFileMerger {
         replaced.forEach(rewrite::deleteFile);
         written.forEach(rewrite::addFile);
         rewrite.set(IcebergTable.POSITION, position.encoded())
-                .validateWith(
-                        ancestors -> lake.positionOf(change.table()).equals(position))
+                .validateWith(ancestors -> lake.positionOf(change.table()).equals(position))
                 .commit();
         change.commitTransaction();
         lake.files().deleteRequested();

@@ -74,7 +74,8 @@ final class IcebergSnapshotExpiry {
     private static void keepWhatStays(Table table, List<Snapshot> expired, IcebergDeletionCandidates freed)
             throws IOException {
         Set<Long> expiredIds = expired.stream().map(Snapshot::snapshotId).collect(Collectors.toSet());
-        long lastExpired = expired.stream().mapToLong(Snapshot::sequenceNumber).max().orElseThrow();
+        long lastExpired =
+                expired.stream().mapToLong(Snapshot::sequenceNumber).max().orElseThrow();
         for (Snapshot snapshot : table.snapshots()) {
             Long parent = snapshot.parentId();
             boolean isCoveredByParent = summaryOf(snapshot).containsKey(IcebergTable.POSITION)
@@ -129,7 +130,8 @@ final class IcebergSnapshotExpiry {
         return SNAPSHOT_FIXED_BYTES
                 + Objects.toString(snapshot.manifestListLocation(), "").length()
                 + summaryOf(snapshot).entrySet().stream()
-                        .mapToLong(entry -> entry.getKey().length() + entry.getValue().length() + "'':'',".length())
+                        .mapToLong(entry ->
+                                entry.getKey().length() + entry.getValue().length() + "'':'',".length())
                         .sum();
     }
 

@@ -1,39 +1,38 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.types.TypeUtil;
-import org.apache.iceberg.PartitionField;
-import org.apache.iceberg.HasTableOperations;
-import org.apache.iceberg.TableOperations;
-import org.apache.iceberg.TableMetadata;
-import java.util.stream.Collectors;
-import java.util.Set;
 import io.lograft.table.column.TableColumns;
-import org.apache.iceberg.StructLike;
-import java.util.HashMap;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.PartitionField;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
-import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
@@ -201,7 +200,9 @@ public final class IcebergTable {
 
     /** Estimates the size of the table's metadata as JSON, which every load reads and every commit rewrites, plus an allowance for its manifests. */
     public long metadataBytes() {
-        long bytes = (long) table.schemas().size() * TypeUtil.indexById(schema().asStruct()).size() * COLUMN_BYTES;
+        long bytes = (long) table.schemas().size()
+                * TypeUtil.indexById(schema().asStruct()).size()
+                * COLUMN_BYTES;
         for (Map.Entry<String, String> property : table.properties().entrySet()) {
             bytes += property.getKey().length() + property.getValue().length();
         }

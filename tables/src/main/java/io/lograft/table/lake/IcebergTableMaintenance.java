@@ -1,8 +1,8 @@
 package io.lograft.table.lake;
 
-import java.util.concurrent.Semaphore;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.concurrent.Semaphore;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.util.PropertyUtil;
 

@@ -32,7 +32,8 @@ public final class PathIcebergCatalog implements IcebergTableCatalog {
         }
         // Iceberg's metadata has absolute paths, so a copy would expire and delete the files of its original.
         if (!versions.isAtItsLocation()) {
-            throw new IOException("the table at " + location + " was written at " + versions.current().location()
+            throw new IOException("the table at " + location + " was written at "
+                    + versions.current().location()
                     + ", and an Iceberg table cannot be moved; use that location, or an empty one");
         }
         versions.repairHint();

@@ -36,7 +36,15 @@ class TableCommitCoreTest {
                 .replace('\'', '"');
         IcebergCommittedOffsets position = new IcebergCommittedOffsets(
                 ORIGIN,
-                Map.of(0, MARK, 1, new TableSourceOffset(98, 3), 3, TableSourceOffset.at(0), 4, new TableSourceOffset(7, 0)),
+                Map.of(
+                        0,
+                        MARK,
+                        1,
+                        new TableSourceOffset(98, 3),
+                        3,
+                        TableSourceOffset.at(0),
+                        4,
+                        new TableSourceOffset(7, 0)),
                 2);
 
         assertThat(position.encoded()).isEqualTo(text);
@@ -45,8 +53,9 @@ class TableCommitCoreTest {
 
     @Test
     void theStoredFormOfTheFirstReleaseIsRead() {
-        String text = "{'version':1,'cluster':'c','topic':'t','errorRows':2,'offsets':{'0':[150,3]},'former':{'u':{'0':[9,-1]}}}"
-                .replace('\'', '"');
+        String text =
+                "{'version':1,'cluster':'c','topic':'t','errorRows':2,'offsets':{'0':[150,3]},'former':{'u':{'0':[9,-1]}}}"
+                        .replace('\'', '"');
 
         assertThat(IcebergCommittedOffsets.decode(text))
                 .isEqualTo(new IcebergCommittedOffsets(

@@ -30,7 +30,9 @@ class IcebergRestCatalogClientTest {
         server.createContext("/", exchange -> answer(exchange, rejection));
         server.start();
         IcebergTableDestination destination = new IcebergTableDestination(
-                Optional.empty(), Optional.of("http://127.0.0.1:" + server.getAddress().getPort()), "shop");
+                Optional.empty(),
+                Optional.of("http://127.0.0.1:" + server.getAddress().getPort()),
+                "shop");
         try (IcebergTableCatalog catalog =
                 new IcebergRestCatalogClient(lake, destination, "orders", Map.of("credential", "worker:secret"))) {
             catalog.load(TestLake.ORIGIN);
@@ -50,14 +52,21 @@ class IcebergRestCatalogClientTest {
     private void answer(HttpExchange exchange, int rejection) throws IOException {
         String path = exchange.getRequestURI().getPath();
         if (path.endsWith("/tokens")) {
-            send(exchange, isSignInDown ? 500 : 200, "{\"token_type\":\"bearer\",\"access_token\":\"t" + validToken + "\"}");
+            send(
+                    exchange,
+                    isSignInDown ? 500 : 200,
+                    "{\"token_type\":\"bearer\",\"access_token\":\"t" + validToken + "\"}");
         } else if (!exchange.getRequestHeaders().getFirst("Authorization").equals("Bearer t" + validToken)) {
             send(exchange, rejection, "{}");
         } else if (path.endsWith("/config")) {
             send(exchange, 200, "{\"defaults\":{},\"overrides\":{}}");
         } else {
             String url = TestLake.LOCATION + "/metadata/v1.metadata.json";
-            send(exchange, 200, "{\"metadata-location\":\"" + url + "\",\"metadata\":" + new String(lake.files.get(url), UTF_8) + "}");
+            send(
+                    exchange,
+                    200,
+                    "{\"metadata-location\":\"" + url + "\",\"metadata\":" + new String(lake.files.get(url), UTF_8)
+                            + "}");
         }
     }
 

@@ -36,7 +36,8 @@ class IcebergTableGrowthTest {
     private static final int COMMITS_PER_HOUR = Integer.getInteger("table.commits.per.hour", 5);
     private static final Pattern TIME = Pattern.compile("(\"(?:timestamp|last-updated)-ms\":)(\\d+)");
 
-    private record Costs(long commitBytes, long commitRequests, long upkeepRequests, long upkeepSnapshotReads, long keptObjects) {}
+    private record Costs(
+            long commitBytes, long commitRequests, long upkeepRequests, long upkeepSnapshotReads, long keptObjects) {}
 
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong requests = new AtomicLong();
@@ -95,7 +96,9 @@ class IcebergTableGrowthTest {
         assertThat(last.commitBytes()).isLessThan(first.commitBytes() * 11 / 10);
         assertThat(last.commitBytes()).isLessThan(IcebergSnapshotExpiry.SNAPSHOT_BYTES_MAX * 3 / 2);
         assertThat(last.commitRequests()).isLessThanOrEqualTo(first.commitRequests() + 1);
-        assertThat(last.upkeepSnapshotReads()).as("those that expire, and a few").isLessThan(COMMITS_PER_HOUR + 10L);
+        assertThat(last.upkeepSnapshotReads())
+                .as("those that expire, and a few")
+                .isLessThan(COMMITS_PER_HOUR + 10L);
         assertThat(last.keptObjects()).isLessThan(10);
     }
 
@@ -113,7 +116,12 @@ class IcebergTableGrowthTest {
             pass(Duration.ofHours(1));
             snapshotReads.set(0);
             upkeep();
-            costs = new Costs(commitBytes, commitRequests, requests.get(), snapshotReads.get(), ReachableObjects.count(catalog, lake));
+            costs = new Costs(
+                    commitBytes,
+                    commitRequests,
+                    requests.get(),
+                    snapshotReads.get(),
+                    ReachableObjects.count(catalog, lake));
         }
         pass(Duration.ofHours(16));
         return costs;

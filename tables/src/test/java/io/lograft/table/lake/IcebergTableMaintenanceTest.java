@@ -1,17 +1,5 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.parquet.Parquet;
-import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.expressions.Expressions;
-import org.apache.iceberg.data.parquet.GenericParquetReaders;
-import org.apache.iceberg.data.Record;
-import org.apache.iceberg.Schema;
-import org.apache.iceberg.MetadataColumns;
-import org.apache.iceberg.DataFiles;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import java.util.concurrent.Semaphore;
 import static io.lograft.table.lake.TestLake.NOW;
 import static io.lograft.table.lake.TestLake.appendUpTo;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,12 +8,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileMetadata;
+import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.data.parquet.GenericParquetReaders;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.parquet.Parquet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -214,7 +214,11 @@ class IcebergTableMaintenanceTest {
         String first = overwriteAsOwner("first.parquet");
         overwriteAsOwner("second.parquet");
         overwriteAsOwner("first.parquet");
-        lake.load().iceberg().updateProperties().set(TableProperties.MIN_SNAPSHOTS_TO_KEEP, "2").commit();
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .set(TableProperties.MIN_SNAPSHOTS_TO_KEEP, "2")
+                .commit();
 
         IcebergSnapshotExpiry.run(lake.load(), MUCH_LATER);
 
@@ -249,7 +253,9 @@ class IcebergTableMaintenanceTest {
     @Test
     void mergedFilesAndOrphansAreDeletedInTheOwnersDataFolder() throws Exception {
         Table table = lake.load().iceberg();
-        table.updateProperties().set(TableProperties.WRITE_DATA_LOCATION, "file:///other").commit();
+        table.updateProperties()
+                .set(TableProperties.WRITE_DATA_LOCATION, "file:///other")
+                .commit();
         lake.files.put("file:///other/" + new IcebergDataFileName(table.uuid(), NOW).unique(), new byte[1]);
         appendUpTo(lake.load(), 4);
 
@@ -278,7 +284,11 @@ class IcebergTableMaintenanceTest {
 
     @Test
     void aMergeInFormatThreeKeepsTheLineageOfRows() throws Exception {
-        lake.load().iceberg().updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .set(TableProperties.FORMAT_VERSION, "3")
+                .commit();
         appendUpTo(lake.load(), 5);
         List<String> before = new ArrayList<>();
         for (DataFile file : lake.dataFiles()) {
@@ -293,9 +303,14 @@ class IcebergTableMaintenanceTest {
         Schema lineage = MetadataColumns.schemaWithRowLineage(new Schema());
         // A reader finds the stored values in place of these.
         Map<Integer, Long> inherited = Map.of(
-                MetadataColumns.ROW_ID.fieldId(), 1_000L, MetadataColumns.LAST_UPDATED_SEQUENCE_NUMBER.fieldId(), 1_000L);
-        try (CloseableIterable<Record> rows = Parquet.read(
-                        lake.load().iceberg().io().newInputFile(lake.dataFiles().getFirst().location()))
+                MetadataColumns.ROW_ID.fieldId(),
+                1_000L,
+                MetadataColumns.LAST_UPDATED_SEQUENCE_NUMBER.fieldId(),
+                1_000L);
+        try (CloseableIterable<Record> rows = Parquet.read(lake.load()
+                        .iceberg()
+                        .io()
+                        .newInputFile(lake.dataFiles().getFirst().location()))
                 .project(lineage)
                 .createReaderFunc(stored -> GenericParquetReaders.buildReader(lineage, stored, inherited))
                 .build()) {

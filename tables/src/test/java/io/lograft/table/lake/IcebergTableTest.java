@@ -1,8 +1,5 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.DataFiles;
-import org.apache.iceberg.TableProperties;
 import static io.lograft.table.lake.TestLake.NOW;
 import static io.lograft.table.lake.TestLake.appendUpTo;
 import static io.lograft.table.lake.TestLake.commitOf;
@@ -21,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Test;
@@ -135,7 +135,10 @@ class IcebergTableTest {
         table.iceberg().updateSchema().addColumn("mine", Types.LongType.get()).commit();
         lake.delete(METADATA + "v2.metadata.json");
         lake.load()
-                .iceberg().updateSchema().addColumn("other", Types.LongType.get()).commit();
+                .iceberg()
+                .updateSchema()
+                .addColumn("other", Types.LongType.get())
+                .commit();
 
         assertThat(appendUpTo(table, 1)).isFalse();
     }
@@ -265,7 +268,11 @@ class IcebergTableTest {
     @Test
     void compressedMetadataAreReadAndWritten() throws IOException {
         IcebergTable worker = lake.load();
-        lake.load().iceberg().updateProperties().set(TableProperties.METADATA_COMPRESSION, "gzip").commit();
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .set(TableProperties.METADATA_COMPRESSION, "gzip")
+                .commit();
 
         assertThat(appendUpTo(worker, 2)).isTrue();
 
@@ -278,7 +285,9 @@ class IcebergTableTest {
         IcebergPathTableOperations worker = new IcebergPathTableOperations(new IcebergFileIo(lake), TestLake.LOCATION);
         Table owner = lake.load().iceberg();
         TableMetadata base = worker.refresh();
-        owner.updateProperties().set(TableProperties.METADATA_COMPRESSION, "gzip").commit();
+        owner.updateProperties()
+                .set(TableProperties.METADATA_COMPRESSION, "gzip")
+                .commit();
 
         assertThatThrownBy(() -> worker.commit(base, base.replaceProperties(Map.of("mine", "1"))))
                 .isInstanceOf(CommitStateUnknownException.class);

@@ -1,9 +1,5 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.Schema;
-import org.apache.iceberg.PartitionSpec;
-import org.apache.iceberg.PartitionData;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -22,7 +18,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.PartitionData;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetReaders;

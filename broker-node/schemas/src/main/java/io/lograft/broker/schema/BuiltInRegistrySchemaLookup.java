@@ -1,6 +1,5 @@
 package io.lograft.broker.schema;
 
-import java.util.List;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
@@ -9,6 +8,7 @@ import io.lograft.client.SchemaAdmin;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 

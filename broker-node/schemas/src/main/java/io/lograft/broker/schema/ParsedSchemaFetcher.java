@@ -1,12 +1,12 @@
 package io.lograft.broker.schema;
 
-import java.util.List;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package io.lograft.broker.schema;
 
-import java.util.function.Function;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Fetches schemas from an external registry through Confluent's REST API. */
 record RestSchemaLookup(ExternalSchemaRegistry registry) implements SchemaLookup {
@@ -38,9 +38,11 @@ record RestSchemaLookup(ExternalSchemaRegistry registry) implements SchemaLookup
     @Override
     public List<Integer> versions(String subject) throws IOException {
         String path = "/subjects/" + encoded(subject) + "/versions?deleted=true";
-        return fetch(path, json -> json.getAsJsonArray().asList().stream()
-                        .map(JsonElement::getAsInt)
-                        .toList())
+        return fetch(
+                        path,
+                        json -> json.getAsJsonArray().asList().stream()
+                                .map(JsonElement::getAsInt)
+                                .toList())
                 .orElse(List.of());
     }
 

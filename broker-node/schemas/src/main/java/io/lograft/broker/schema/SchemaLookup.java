@@ -1,9 +1,9 @@
 package io.lograft.broker.schema;
 
-import java.util.List;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.model.SchemaDefinition;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**

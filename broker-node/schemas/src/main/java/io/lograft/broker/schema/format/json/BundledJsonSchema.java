@@ -1,6 +1,5 @@
 package io.lograft.broker.schema.format.json;
 
-import java.util.IdentityHashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayDeque;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param annotations the keywords that were left out and may declare a type, by the identity of their schema
  * @param chars the approximate size of its text
  */
-record BundledJsonSchema(String start, ObjectNode targets, IdentityHashMap<JsonNode, ObjectNode> annotations, int chars) {
+record BundledJsonSchema(
+        String start, ObjectNode targets, IdentityHashMap<JsonNode, ObjectNode> annotations, int chars) {
     static final String POINTER = "#/$defs/";
 
     JsonNode joined() {
@@ -35,7 +36,8 @@ record BundledJsonSchema(String start, ObjectNode targets, IdentityHashMap<JsonN
 
     private JsonNode annotated(JsonNode node) {
         if (node.isArray()) {
-            return targets.arrayNode().addAll(node.valueStream().map(this::annotated).toList());
+            return targets.arrayNode()
+                    .addAll(node.valueStream().map(this::annotated).toList());
         }
         if (!node.isObject()) {
             return node;

@@ -28,7 +28,8 @@ final class JsonSchemaBundler {
     private static final int NAME_CHARS = 16;
 
     /** These constrain nothing, but can say that a value is a date, a time or a decimal. */
-    private static final List<String> TYPE_ANNOTATIONS = List.of("format", "title", "connect.type", "connect.parameters");
+    private static final List<String> TYPE_ANNOTATIONS =
+            List.of("format", "title", "connect.type", "connect.parameters");
 
     /** The outermost schema of each dynamic anchor on the way. Equal scopes have the same name. */
     private record Scope(Map<String, Target> anchors, String name) {}
@@ -87,7 +88,8 @@ final class JsonSchemaBundler {
         Scope scope = entering(home, outer);
         ObjectNode copy = targets.objectNode();
         if (TYPE_ANNOTATIONS.stream().anyMatch(schema::has)) {
-            annotations.put(copy, targets.objectNode().<ObjectNode>setAll(schema).retain(TYPE_ANNOTATIONS));
+            annotations.put(
+                    copy, targets.objectNode().<ObjectNode>setAll(schema).retain(TYPE_ANNOTATIONS));
         }
         List<Target> referred = new ArrayList<>();
         home.draft().upgraded(schema).forEachEntry((keyword, value) -> {

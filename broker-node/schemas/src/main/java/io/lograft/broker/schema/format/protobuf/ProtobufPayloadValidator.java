@@ -116,7 +116,9 @@ final class ProtobufPayloadValidator {
             }
             case ENUM -> {
                 int number = in.readEnum();
-                if (purpose != Purpose.PARTIAL_DECODING && field.getEnumType().isClosed() && field.getEnumType().findValueByNumber(number) == null) {
+                if (purpose != Purpose.PARTIAL_DECODING
+                        && field.getEnumType().isClosed()
+                        && field.getEnumType().findValueByNumber(number) == null) {
                     throw new PayloadDecodeException(field.getEnumType().getFullName() + " has no value " + number);
                 }
             }
