@@ -88,6 +88,24 @@ class TableOperationsTest {
                 .containsPattern("(?s)a +4 +0 .*b +4 +0 .*warning: a: skipped offsets 3 to 3");
     }
 
+    @Test
+    void plainJsonGetsColumnsFromAnInferredSchema() throws Exception {
+        first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
+        operator.runs("topic create clicks -p 2");
+        operator.pipes("{\"id\":1}\n{\"id\":2.5}\n", "produce clicks");
+        Path schema = Files.writeString(directory.resolve("click.json"), operator.runs("schema infer clicks"));
+        assertThat(schema).content().contains("\"number\"");
+        operator.runs("schema register clicks-value " + schema);
+        String options = "--topic clicks --to " + directory.resolve("lake");
+
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), options + " --accept-undecoded")
+                        .orFail())
+                .containsPattern("clicks +2 +2 ");
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), options + " --subject clicks-value --decode-again")
+                        .orFail())
+                .containsPattern("clicks +2 +0 ");
+    }
+
     private static void stop(Process worker) throws InterruptedException {
         worker.destroy();
         assertThat(worker.waitFor(Operator.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();

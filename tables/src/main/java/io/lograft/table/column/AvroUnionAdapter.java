@@ -98,9 +98,7 @@ final class AvroUnionAdapter {
 
     private static Adapted asUnion(TableValueType.Field field) {
         TableValueType union = new TableValueType.Struct(
-                List.of(new TableValueType.Field(
-                        field.branchName(), TableValueType.innermost(field.shape()))),
-                true);
+                List.of(new TableValueType.Field(field.branchName(), TableValueType.innermost(field.shape()))), true);
         return new Adapted(
                 new TableValueType.Field(field.name(), withInnermost(field.shape(), union), "", field.aliases(), ""),
                 value -> convertInnermost(field.shape(), value, branch -> new Object[] {branch}));

@@ -33,8 +33,8 @@ record TableColumnLink(int id, int parentId, String name, boolean isJson, List<S
 
     /** Returns the comment of a new column, or null. */
     static String docFor(TableValueType.Field field) {
-        String doc =
-                (TableValueType.innermost(field.shape()) instanceof TableValueType.AsJson ? JSON_DOC + " " : "") + field.identity();
+        String doc = (TableValueType.innermost(field.shape()) instanceof TableValueType.AsJson ? JSON_DOC + " " : "")
+                + field.identity();
         return doc.isEmpty() ? null : doc.strip();
     }
 
