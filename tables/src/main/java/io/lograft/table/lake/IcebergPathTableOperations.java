@@ -119,9 +119,12 @@ final class IcebergPathTableOperations implements TableOperations {
     /** Throws if the store creates a file that exists. Call it after {@link #repairHint}. */
     void requireFencing() throws IOException {
         // Another engine deletes the hint for a moment when it commits, so one success proves nothing.
-        if (store.create(metadataFileLocation(HINT), hint()) && store.create(metadataFileLocation(HINT), hint())) {
-            throw new IOException("the store ignores If-None-Match, so rival workers could lose rows; use --catalog");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            if (!store.create(metadataFileLocation(HINT), hint())) {
+                return;
+            }
         }
+        throw new IOException("the store ignores If-None-Match, so rival workers could lose rows; use --catalog");
     }
 
     @Override

@@ -26,7 +26,7 @@ class IcebergRestCatalogClientTest {
     @ValueSource(ints = {401, 403, 419})
     void aRejectedTokenLeadsToANewSignIn(int rejection) throws IOException {
         lake.load();
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.createContext("/", exchange -> answer(exchange, rejection));
         server.start();
         IcebergTableDestination destination = new IcebergTableDestination(
