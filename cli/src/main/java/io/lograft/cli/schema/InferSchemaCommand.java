@@ -77,7 +77,8 @@ final class InferSchemaCommand extends ConnectedCommand {
         schema.addProperty("$schema", "http://json-schema.org/draft-07/schema#");
         inference.schema().asMap().forEach(schema::add);
         String text = new GsonBuilder().setPrettyPrinting().create().toJson(schema);
-        return CliCommandResult.of(new Inferred(topic, values, skipped, text), out -> out.println(text));
+        Inferred inferred = new Inferred(topic, values, skipped, text);
+        return CliCommandResult.of(inferred, out -> text.lines().forEach(out::println));
     }
 
     private void readSample(Consumer consumer) throws IOException {
