@@ -59,9 +59,11 @@ class IcebergRowWriterTest {
                         "(s=first at=1970-01-01T00:00Z)",
                         "(_error=it is cut off or malformed near byte 1, in field 's' _raw=00000000011401)",
                         "(_error=the timestamp 9223372036854775807 is out of range, in field 'at'"
-                                + " _raw=0000000001086c617465feffffffffffffffff01)",
-                        "(_error=the registry has no schema 99 _raw=0000000063)",
-                        "(_error=it names no schema; --subject orders-value decodes such values _raw=78)",
+                                + " _raw=0000000001086c617465feffffffffffffffff01 s=late)",
+                        "(_error=the registry has no schema 99; import the schemas, or give --value bytes if the values"
+                                + " have none; then --decode-again repairs this row _raw=0000000063)",
+                        "(_error=it names no schema; --subject orders-value decodes such values; then --decode-again"
+                                + " repairs this row _raw=78)",
                         "(s=last at=1970-01-01T00:00Z)");
     }
 
@@ -158,19 +160,13 @@ class IcebergRowWriterTest {
     }
 
     @Test
-    void aRoundEndsWithItsMemoryOrAtTooManyDays() {
-        TableWorkerMemoryBudget memory = new TableWorkerMemoryBudget(500 << 20, 10);
+    void aRoundEndsWithItsMemory() {
+        TableWorkerMemoryBudget memory = new TableWorkerMemoryBudget(500 << 20);
+        memory.divideAmong(10);
         memory.hold(99 << 20);
         assertThat(memory.isFull(99 << 20)).isFalse();
         memory.hold(1 << 20);
         assertThat(memory.isFull(99 << 20)).isTrue();
         assertThat(memory.isFull(1 << 20)).as("a table below its share").isFalse();
-
-        IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
-        for (int day = 0; day < 1_000; day++) {
-            assertThat(round.hasTooManyDays()).isFalse();
-            round.add(new IcebergCommitRecordBuffer.Entry(0, day, 0, day * DAY_MS, null, null, List.of()));
-        }
-        assertThat(round.hasTooManyDays()).isTrue();
     }
 }

@@ -1,36 +1,42 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.IcebergColumnChange;
-import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.column.TableColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.PartitionField;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
-import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
- * An Iceberg table that a topic is exported to, as loaded for one round of writing. It commits data files atomically
+ * An Iceberg table that a topic is exported to, as loaded for one step of a round. It commits data files atomically
  * with the table's position: the topic offsets up to which records are exported.
  *
  * <p>Each commit stores the position twice. The copy in the Iceberg snapshot is rolled back together with the table.
@@ -43,24 +49,40 @@ public final class IcebergTable {
 
     private static final int NOTES_MAX = 200;
 
+    /** The properties of a new table. A table that its owner has created gets those that it lacks. */
+    static final Map<String, String> DEFAULTS = Map.of(
+            TableProperties.MAX_SNAPSHOT_AGE_MS,
+            Long.toString(IcebergSnapshotExpiry.USUAL_AGE.toMillis()),
+            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED,
+            "true");
+
+    /** About what a column takes in the JSON of one schema. */
+    private static final int COLUMN_BYTES = 100;
+
+    /** Manifests are read whole, and maintenance keeps the names of files. Neither grows beyond so many files. */
+    private static final int COUNTED_FILES_MAX = 100_000;
+
+    /** What a data file counts for, beside the JSON of the metadata. */
+    private static final int FILE_BYTES = 30;
+
     private final Table table;
     private final IcebergFileIo files;
     private final UUID id;
+    private final TableSourceTopicId origin;
 
-    IcebergTable(Table table, IcebergFileIo files) {
+    /** An empty table that no worker has written yet begins with the topic {@code origin}. */
+    IcebergTable(Table table, IcebergFileIo files, TableSourceTopicId origin) {
         this.table = table;
         this.files = files;
         this.id = table.uuid();
+        this.origin = origin;
     }
 
     static Map<String, String> firstProperties(TableSourceTopicId origin) {
-        return Map.of(
-                POSITION,
-                IcebergCommittedOffsets.ofNewTable(origin).encoded(),
-                TableProperties.FORMAT_VERSION,
-                "2",
-                TableProperties.MAX_SNAPSHOT_AGE_MS,
-                Long.toString(IcebergSnapshotExpiry.USUAL_AGE.toMillis()));
+        Map<String, String> properties = new HashMap<>(DEFAULTS);
+        properties.put(POSITION, IcebergCommittedOffsets.ofNewTable(origin).encoded());
+        properties.put(TableProperties.FORMAT_VERSION, "2");
+        return properties;
     }
 
     Table iceberg() {
@@ -80,19 +102,28 @@ public final class IcebergTable {
         return position();
     }
 
-    static IcebergCommittedOffsets positionOf(Table table) {
+    IcebergCommittedOffsets positionOf(Table table) {
         String text = StreamSupport.stream(SnapshotUtil.currentAncestors(table).spliterator(), false)
                 .flatMap(snapshot -> Stream.ofNullable(snapshot.summary()))
                 .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
                 .findFirst()
                 .or(() -> positionInProperties(table))
+                .or(() -> isEmpty(table)
+                        ? Optional.of(IcebergCommittedOffsets.ofNewTable(origin).encoded())
+                        : Optional.empty())
                 .orElseThrow(() -> new IllegalStateException(
-                        "the table exists, but no worker has written it; choose another destination"));
+                        "the table has rows, but no worker has written it; choose another destination"));
         try {
             return IcebergCommittedOffsets.decode(text);
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
         }
+    }
+
+    private static boolean isEmpty(Table table) {
+        Snapshot current = table.currentSnapshot();
+        return current == null
+                || (current.summary() != null && "0".equals(current.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP)));
     }
 
     /** The property has the position of the last commit, which is wrong if the table was rolled back to before that. */
@@ -112,8 +143,12 @@ public final class IcebergTable {
     }
 
     public long rowCount() {
+        return total(SnapshotSummary.TOTAL_RECORDS_PROP);
+    }
+
+    private long total(String name) {
         return Optional.ofNullable(table.currentSnapshot())
-                .map(snapshot -> snapshot.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP))
+                .map(snapshot -> snapshot.summary().get(name))
                 .map(Long::valueOf)
                 .orElse(0L);
     }
@@ -124,52 +159,67 @@ public final class IcebergTable {
                 .map(Instant::ofEpochMilli);
     }
 
-    /** The number of fields, counting nested ones. */
-    public int columnCount() {
-        return TypeUtil.indexById(schema().asStruct()).size();
-    }
-
     public Schema schema() {
         return table.schema();
     }
 
-    /** Commits changes that were worked out for the present {@link #schema}. */
-    public void change(List<IcebergColumnChange> changes) {
-        Schema schema = schema();
-        UpdateSchema update = table.updateSchema();
-        for (IcebergColumnChange change : changes) {
-            switch (change) {
-                case IcebergColumnChange.Add add ->
-                    update.addColumn(
-                            add.parentId() == IcebergColumnChange.TOP ? null : schema.findColumnName(add.parentId()),
-                            add.name(),
-                            add.type(),
-                            add.doc());
-                case IcebergColumnChange.Widen widen ->
-                    update.updateColumn(schema.findColumnName(widen.id()), widen.type());
-            }
-        }
-        update.commit();
-    }
-
-    /** Returns a writer for a day since 1970, which is null for rows without a timestamp. */
-    public DayPartitionParquetWriter writerOf(Integer day, Instant now) {
-        return new DayPartitionParquetWriter(table, byDay(), day, now);
+    public TableColumns columns() {
+        TableMetadata metadata = operations().current();
+        Set<String> partitionNames = metadata.specs().stream()
+                .flatMap(spec -> spec.fields().stream())
+                .map(PartitionField::name)
+                .collect(Collectors.toSet());
+        return new TableColumns(
+                metadata.schema(),
+                metadata.lastColumnId(),
+                partitionNames,
+                metadata.properties().get(TableColumns.PROPERTY));
     }
 
     /**
-     * Returns the partition spec by day. It stays valid for new files even if the table's partitioning has been
-     * changed.
+     * Commits a schema and its links together, unless the table has other columns than {@code from} by now. Iceberg's
+     * UpdateSchema finds columns by their names, and so refuses some valid fields within lists and maps.
      */
-    PartitionSpec byDay() {
-        return table.specs().values().stream()
-                .filter(spec -> spec.fields().size() == 1
-                        && spec.fields().getFirst().transform().toString().equals("day")
-                        && IcebergMetadataColumns.TIMESTAMP.equals(
-                                schema().findColumnName(spec.fields().getFirst().sourceId())))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "the table is no longer partitioned by the day of " + IcebergMetadataColumns.TIMESTAMP));
+    public void change(TableColumns from, TableColumns columns) {
+        TableMetadata base = operations().current();
+        if (!base.schema().sameSchema(from.schema()) || base.lastColumnId() != from.lastId()) {
+            throw new CommitFailedException("another program has changed the table's columns");
+        }
+        operations()
+                .commit(
+                        base,
+                        TableMetadata.buildFrom(base)
+                                .setCurrentSchema(columns.schema(), columns.lastId())
+                                .setProperties(Map.of(TableColumns.PROPERTY, columns.encodedLinks()))
+                                .build());
+    }
+
+    private TableOperations operations() {
+        return ((HasTableOperations) table).operations();
+    }
+
+    /** Estimates the size of the table's metadata as JSON, which every load reads and every commit rewrites, plus an allowance for its manifests. */
+    public long metadataBytes() {
+        long bytes = (long) table.schemas().size()
+                * TypeUtil.indexById(schema().asStruct()).size()
+                * COLUMN_BYTES;
+        for (Map.Entry<String, String> property : table.properties().entrySet()) {
+            bytes += property.getKey().length() + property.getValue().length();
+        }
+        for (Snapshot snapshot : table.snapshots()) {
+            bytes += IcebergSnapshotExpiry.bytesOf(snapshot);
+        }
+        return bytes + Math.min(total(SnapshotSummary.TOTAL_DATA_FILES_PROP), COUNTED_FILES_MAX) * FILE_BYTES;
+    }
+
+    /** The partitioning of new files. */
+    public PartitionSpec spec() {
+        return table.spec();
+    }
+
+    /** Returns a writer of the rows of one partition. */
+    public IcebergPartitionWriter writerOf(PartitionSpec spec, StructLike partition, Instant now) {
+        return new IcebergPartitionWriter(table, table::schema, spec, partition, now);
     }
 
     /**

@@ -8,7 +8,6 @@ import static io.lograft.table.lake.TestLake.rowAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.table.column.IcebergColumnChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Test;
@@ -130,11 +132,13 @@ class IcebergTableTest {
     @Test
     void filesAreRefusedIfTheCatalogHasLostTheirColumn() throws IOException {
         IcebergTable table = lake.load();
-        table.change(List.of(new IcebergColumnChange.Add(IcebergColumnChange.TOP, "mine", Types.LongType.get(), null)));
+        table.iceberg().updateSchema().addColumn("mine", Types.LongType.get()).commit();
         lake.delete(METADATA + "v2.metadata.json");
         lake.load()
-                .change(List.of(
-                        new IcebergColumnChange.Add(IcebergColumnChange.TOP, "other", Types.LongType.get(), null)));
+                .iceberg()
+                .updateSchema()
+                .addColumn("other", Types.LongType.get())
+                .commit();
 
         assertThat(appendUpTo(table, 1)).isFalse();
     }
@@ -175,7 +179,7 @@ class IcebergTableTest {
     @Test
     void aWriterThatHasThrownLeavesNoFile() throws IOException {
         IcebergTable table = lake.load();
-        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
+        IcebergPartitionWriter writer = TestLake.writerOf(table, NOW);
         writer.write(rowAt(table, 0L));
         assertThatThrownBy(() -> writer.write(rowAt(table, "no number"))).isInstanceOf(RuntimeException.class);
 
@@ -186,7 +190,7 @@ class IcebergTableTest {
     @Test
     void aFileThatCouldBeSweptSoonIsNotCommitted() throws IOException {
         IcebergTable table = lake.load();
-        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
+        IcebergPartitionWriter writer = TestLake.writerOf(table, NOW);
         writer.write(rowAt(table, 0L));
         List<DataFile> files = writer.finish();
 
@@ -201,7 +205,7 @@ class IcebergTableTest {
             @Override
             public boolean create(String url, byte[] content) throws IOException {
                 if (url.endsWith("v2.metadata.json")) {
-                    for (int count = 0; count < IcebergPathTableOperations.VERSIONS_KEPT + 2; count++) {
+                    for (int count = 0; count < TableProperties.METADATA_PREVIOUS_VERSIONS_MAX_DEFAULT + 2; count++) {
                         rival.iceberg()
                                 .updateProperties()
                                 .set("count", "" + count)
@@ -250,7 +254,70 @@ class IcebergTableTest {
         assertThatThrownBy(() -> new PathIcebergCatalog(lake, "file:///lake/copy").load(TestLake.ORIGIN))
                 .hasMessageContaining("cannot be moved");
 
+        table.newAppend()
+                .appendFile(DataFiles.builder(table.spec())
+                        .withPath("file:///lake/orders/data/of-spark.parquet")
+                        .withFileSizeInBytes(1)
+                        .withRecordCount(1)
+                        .build())
+                .commit();
         table.updateProperties().remove(IcebergTable.POSITION).commit();
         assertThatThrownBy(() -> lake.load().position()).hasMessageContaining("no worker has written it");
+    }
+
+    @Test
+    void compressedMetadataAreReadAndWritten() throws IOException {
+        IcebergTable worker = lake.load();
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .set(TableProperties.METADATA_COMPRESSION, "gzip")
+                .commit();
+
+        assertThat(appendUpTo(worker, 2)).isTrue();
+
+        assertThat(versions()).containsExactly("v1.metadata.json", "v2.gz.metadata.json", "v3.gz.metadata.json");
+        assertThat(lake.offsets()).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aVersionThatAnotherWriterHasCompressedIsNotWrittenTwice() throws IOException {
+        IcebergPathTableOperations worker = new IcebergPathTableOperations(new IcebergFileIo(lake), TestLake.LOCATION);
+        Table owner = lake.load().iceberg();
+        TableMetadata base = worker.refresh();
+        owner.updateProperties()
+                .set(TableProperties.METADATA_COMPRESSION, "gzip")
+                .commit();
+
+        assertThatThrownBy(() -> worker.commit(base, base.replaceProperties(Map.of("mine", "1"))))
+                .isInstanceOf(CommitStateUnknownException.class);
+        assertThat(versions()).containsExactly("v1.metadata.json", "v2.gz.metadata.json");
+    }
+
+    @Test
+    void theOwnerChoosesHowManyVersionsStay() throws IOException {
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .set(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "1")
+                .set(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "false")
+                .commit();
+        appendUpTo(lake.load(), 1);
+        assertThat(versions()).hasSize(3);
+
+        lake.load()
+                .iceberg()
+                .updateProperties()
+                .remove(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED)
+                .commit();
+
+        assertThat(versions()).containsExactly("v3.metadata.json", "v4.metadata.json");
+    }
+
+    private List<String> versions() {
+        return lake.files.keySet().stream()
+                .filter(url -> url.endsWith(".json"))
+                .map(IcebergDataFileName::lastPartOf)
+                .toList();
     }
 }
