@@ -168,6 +168,20 @@ final class RackFetchTest {
         assertDenied(answer());
     }
 
+    @Test
+    void aRevocationEndsTheIdlePartitionOfASession() {
+        FetchResponseData first = broker.exchange(
+                client, VERSION, request(LED, 4, "").setMaxWaitMs(0).setSessionEpoch(0));
+        FetchRequestData unchanged = new FetchRequestData().setSessionId(first.sessionId());
+        FetchResponseData idle = broker.exchange(client, VERSION, unchanged.setSessionEpoch(1));
+        assertThat(idle.errorCode()).isZero();
+        assertThat(idle.responses()).isEmpty();
+
+        revoke();
+
+        assertDenied(fetch(unchanged.setSessionEpoch(2)));
+    }
+
     private void revoke() {
         broker.metadata().submit(new MetadataCommand.AlterAccess(List.of(), List.of(MAY_READ)));
     }
