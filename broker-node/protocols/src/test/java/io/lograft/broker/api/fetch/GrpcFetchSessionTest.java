@@ -104,6 +104,20 @@ final class GrpcFetchSessionTest {
         broker.diskReads().runOne();
     }
 
+    @Test
+    void aDiskReadThatFindsNothingIsRepeatedIfThePartitionHasChangedMeanwhile() {
+        beginDiskRead();
+        source.missNextRead();
+        broker.diskReads().runOne();
+        settle();
+        assertThat(broker.diskReads().heldCount()).isOne();
+
+        broker.diskReads().runOne();
+        settle();
+
+        assertThat(received).extracting(FetchedPartition::getHighWatermark).containsExactly(4L);
+    }
+
     private void beginDiskRead() {
         source.arrive();
         broker.diskReads().hold();

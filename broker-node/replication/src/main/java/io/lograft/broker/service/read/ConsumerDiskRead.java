@@ -74,6 +74,11 @@ final class ConsumerDiskRead {
         return tookNs.isCompletedExceptionally() ? 0 : tookNs.join();
     }
 
+    /** Returns true if the finished read has succeeded without finding a batch. */
+    boolean isEmpty() {
+        return batches != null && batches.read() instanceof LogReadResult.Batches read && read.sizeBytes() == 0;
+    }
+
     /** Returns false if the finished read has more bytes than a reader can take whose limits have fallen meanwhile. */
     boolean fits(LogReadSizeLimit now) {
         if (batches == null || !(batches.read() instanceof LogReadResult.Batches read)) {

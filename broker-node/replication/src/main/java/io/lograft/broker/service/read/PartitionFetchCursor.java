@@ -54,6 +54,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
     private final EventLoop nonBlockingLoop;
 
     private final Runnable wake;
+    private final Runnable watcher = this::partitionChanged;
     private Phase phase = Phase.JUDGING;
     private long offset;
     private int admittedEpoch;
@@ -67,6 +68,12 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     /** The read that the disk is running, or whose result the next {@link #read} takes. Null if there is none. */
     private ConsumerDiskRead diskRead;
+
+    /** Set on the partition's loop. */
+    private volatile boolean hasChangedSinceDiskRead;
+
+    /** The end offset that the disk read was given. */
+    private long diskReadEnd;
 
     private boolean isDiskCheckScheduled;
     private long diskTimeNs;
@@ -206,7 +213,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     private LogReadResult readSegment(long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)
             throws IOException {
-        if (diskRead != null && diskRead.offset() == from && diskRead.fits(size) && from >= view.logStartOffset()) {
+        if (diskRead != null && diskRead.offset() == from && diskRead.fits(size) && !isDiskResultOutdated()) {
             return takeDiskRead(memory);
         }
         dropDiskRead();
@@ -228,6 +235,12 @@ public final class PartitionFetchCursor implements AutoCloseable {
             }
         }
         return readDisk(origin, from, size, memory);
+    }
+
+    /** After an empty result the reader waits for the next change, so that result must not be older than the last one. */
+    private boolean isDiskResultOutdated() {
+        return diskRead.offset() < view.logStartOffset()
+                || (diskRead.isEmpty() && (hasChangedSinceDiskRead || diskReadEnd != limit()));
     }
 
     /** Stops the cursor until the future is complete. */
@@ -256,6 +269,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
             return pauseForDisk(from);
         }
         long end = limit();
+        diskReadEnd = end;
+        hasChangedSinceDiskRead = false;
         diskRead = new ConsumerDiskRead(from, size, own -> readFrom(origin, from, size, end, own), memory.branch());
         outcomes.beginWait(FetchOutcomeReporter.reading(from));
         if (nonBlockingLoop == null) {
@@ -435,8 +450,13 @@ public final class PartitionFetchCursor implements AutoCloseable {
     public void watch() {
         if (phase != Phase.ENDED && !isWatching) {
             isWatching = true;
-            partition.watch(wake);
+            partition.watch(watcher);
         }
+    }
+
+    private void partitionChanged() {
+        hasChangedSinceDiskRead = true;
+        wake.run();
     }
 
     /** Closes a request's cursor whose reader will not come back for the records after it. */
@@ -467,7 +487,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
         }
         if (isWatching) {
             isWatching = false;
-            partition.unwatch(wake);
+            partition.unwatch(watcher);
         }
     }
 

@@ -7,6 +7,7 @@ import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public final class SlowSource implements FetchBatchSource {
     private final CompletableFuture<Void> arrival = new CompletableFuture<>();
     private int preparations;
+    private boolean isNextReadMissed;
 
     @Override
     public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
@@ -35,12 +37,22 @@ public final class SlowSource implements FetchBatchSource {
     public ReadCommittedResult readCommitted(
             ReplicaRuntime partition, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
             throws IOException {
+        if (isNextReadMissed) {
+            isNextReadMissed = false;
+            partition.wakeWatchers();
+            return new ReadCommittedResult(new LogReadResult.Batches(List.of(), offset, 0), List.of());
+        }
         return LOCAL.readCommitted(partition, offset, limit, end, memory);
     }
 
     @Override
     public boolean isLoss(Throwable failure) {
         return failure instanceof FileNotFoundException;
+    }
+
+    /** The next read of committed records finds nothing and wakes the readers, as if its segment had just gone. */
+    public void missNextRead() {
+        isNextReadMissed = true;
     }
 
     public void lose() {
