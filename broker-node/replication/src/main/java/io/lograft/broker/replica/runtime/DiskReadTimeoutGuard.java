@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,9 @@ import java.util.function.LongSupplier;
  */
 public final class DiskReadTimeoutGuard {
     private static final long TIMEOUT_NS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A longer timeout comes from a hang, and ends with the next read. */
+    private static final long KEPT_TIMEOUT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** The results of reads that readers have yet to take. They are on the heap if the read cache is full. */
     private static final int UNTAKEN_BYTES_MAX = 16 << 20;
@@ -32,7 +36,10 @@ public final class DiskReadTimeoutGuard {
     // Guarded by this object's monitor.
     /** The oldest first. A read that waits for a thread is not among them, because a busy disk still answers. */
     private final SequencedSet<RunningRead> running = new LinkedHashSet<>();
-    /** Follows the duration of the last read, so that a disk which is only slow still serves its readers. */
+    /**
+     * Follows the duration of the reads, so that a disk which is only slow still serves its readers. It falls slowly,
+     * because a read from the page cache is quick on any disk.
+     */
     private long timeoutNs = TIMEOUT_NS_MIN;
 
     /** A read from the disk. */
@@ -67,11 +74,18 @@ public final class DiskReadTimeoutGuard {
 
     /**
      * Starts a read of so many bytes, once the results of earlier reads leave room. The future has its duration in
-     * nanoseconds, or fails with its {@link IOException}. After that the caller must {@link #release} the bytes.
+     * nanoseconds, or fails with its {@link IOException}. After that the caller must {@link #release} the bytes. A
+     * read that is abandoned by its turn is skipped, and says nothing about the disk's speed.
      */
-    public CompletableFuture<Long> start(int bytes, Reading reading) {
+    public CompletableFuture<Long> start(int bytes, BooleanSupplier isAbandoned, Reading reading) {
         CompletableFuture<Long> result = new CompletableFuture<>();
-        Runnable submit = () -> workers.execute(() -> run(reading, result));
+        Runnable submit = () -> workers.execute(() -> {
+            if (isAbandoned.getAsBoolean()) {
+                result.complete(0L);
+            } else {
+                run(reading, result);
+            }
+        });
         if (untaken.take(Math.max(bytes, READ_BYTES_MIN), submit)) {
             submit.run();
         }
@@ -118,7 +132,7 @@ public final class DiskReadTimeoutGuard {
     private synchronized long end(RunningRead read) {
         running.remove(read);
         long tookNs = nowNs.getAsLong() - read.startNs;
-        timeoutNs = Math.max(TIMEOUT_NS_MIN, 2 * tookNs);
+        timeoutNs = Math.max(Math.clamp(timeoutNs / 8 * 7, TIMEOUT_NS_MIN, KEPT_TIMEOUT_NS_MAX), 2 * tookNs);
         return tookNs;
     }
 

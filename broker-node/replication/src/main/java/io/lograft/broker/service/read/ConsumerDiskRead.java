@@ -43,7 +43,7 @@ final class ConsumerDiskRead {
 
     void start(DiskReadTimeoutGuard disk) {
         release = () -> disk.release(size.bytesMax());
-        tookNs = disk.start(size.bytesMax(), this::run);
+        tookNs = disk.start(size.bytesMax(), () -> isAbandoned, this::run);
     }
 
     void startAndWait(DiskReadTimeoutGuard disk) {
