@@ -517,7 +517,7 @@ public final class BrokerNode implements AutoCloseable {
         LOG.info("broker {} is stopping", config.brokerId());
         endpoints.stopping();
         mirrors.runtime().close();
-        await("drain", DRAIN_MS_MAX, session.drain());
+        await("drain", DRAIN_MS_MAX, member.drain());
         // No later step needs the controller, and the next controller finds this broker drained already.
         await(
                 "hand-over of the controller",

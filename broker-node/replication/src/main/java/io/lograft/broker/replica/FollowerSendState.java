@@ -100,6 +100,10 @@ final class FollowerSendState {
         return sentOffset;
     }
 
+    boolean hasSentHighWatermark(long highWatermark) {
+        return sentHighWatermark == highWatermark;
+    }
+
     boolean hasSentLogStart(long logStart) {
         return sentLogStart == logStart;
     }

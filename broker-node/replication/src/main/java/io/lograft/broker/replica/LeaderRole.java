@@ -254,6 +254,7 @@ final class LeaderRole {
         writes.completeDue(nowMs, effects);
         transactions.turnEnded(nowMs, effects);
         isr.review(Math.max(highWatermark.offset(), epochStartOffset), nowMs, effects);
+        transferTrigger.check(configuration, nowMs, effects);
         for (FollowerProgress follower : followers.all()) {
             if (follower != null) {
                 push(follower, nowMs, effects);
@@ -261,7 +262,6 @@ final class LeaderRole {
         }
         // This comes after the pushes, which read the log before its start advances.
         completeDeletions(nowMs, effects);
-        transferTrigger.check(configuration, nowMs, effects);
     }
 
     /**
@@ -306,7 +306,10 @@ final class LeaderRole {
         boolean hasRecords = follower.sentOffset() < log.logEndOffset() && room > 0;
         boolean hasOffsetUpdate =
                 follower.needsOffsetUpdate(highWatermark.offset(), log.logStartOffset(), settings, nowMs);
-        if (!hasRecords && !hasOffsetUpdate) {
+        // A successor whose ISR is below the minimum cannot advance the high watermark by itself.
+        boolean isHandingOver = transferTrigger.isTransferExpected(nowMs)
+                && !follower.sendState().hasSentHighWatermark(highWatermark.offset());
+        if (!hasRecords && !hasOffsetUpdate && !isHandingOver) {
             return;
         }
         follower.sendState().sending(highWatermark.offset(), log.logStartOffset(), nowMs);

@@ -4,8 +4,8 @@ import io.lograft.model.FlushMode;
 import java.util.List;
 
 /**
- * Decides when a partition leader requests to be replaced: its disk is full, its flush is stalled, the ISR stays too
- * small although enough replicas are live, or its broker is draining.
+ * Decides when a partition leader requests to be replaced: its disk is full, its flush is stalled, or the ISR stays
+ * too small although enough replicas are live. A draining broker requests that for all its partitions at once.
  *
  * <p>Requests repeat with a growing backoff that is kept across leader epochs, so two equally impaired replicas swap
  * the leadership less and less often. The backoff resets once the replica has led without problems for as long as the
@@ -64,6 +64,11 @@ final class LeadershipTransferTrigger {
         draining = true;
     }
 
+    /** Returns true if the leadership may move at any moment: the broker drains, or a transfer was due lately. */
+    boolean isTransferExpected(long nowMs) {
+        return draining || nowMs < notBeforeMs;
+    }
+
     /** Restarts the flush stall timer before an append to a fully flushed log. */
     void leaderAppends(long nowMs) {
         if (log.flushedOffset() == log.logEndOffset()) {
@@ -100,7 +105,7 @@ final class LeadershipTransferTrigger {
 
     /** Returns when the next check is due, or Long.MAX_VALUE if there is no problem. */
     long dueMs(PartitionLeaderAndIsr configuration) {
-        long due = draining || diskFullAt != NONE ? Long.MIN_VALUE : Long.MAX_VALUE;
+        long due = diskFullAt != NONE ? Long.MIN_VALUE : Long.MAX_VALUE;
         if (isrSmall) {
             due = Math.min(due, isrSmallSinceMs + settings.lagTimeMaxMs());
         }
@@ -115,9 +120,6 @@ final class LeadershipTransferTrigger {
     }
 
     private String reason(long flushed) {
-        if (draining) {
-            return "the broker drains";
-        }
         if (diskFullAt != NONE) {
             return "the disk is full, nothing can be appended at " + diskFullAt;
         }

@@ -63,7 +63,7 @@ public sealed interface ReplicaEvent {
     /** The replica's directory failed: nothing more is written, read or promised. */
     record StorageFailed(String reason) implements ReplicaEvent {}
 
-    /** The broker is being stopped in an orderly way: leadership is to go elsewhere. */
+    /** The broker is being stopped in an orderly way: the controller is about to move its leaderships. */
     record DrainStarted() implements ReplicaEvent {
         public static final DrainStarted INSTANCE = new DrainStarted();
     }

@@ -315,7 +315,7 @@ public final class SimProcess implements SimThreads.Processor {
         }
         isStopping = true;
         Executor main = threads.workers("main", 1);
-        CompletableFuture<Void> drained = member.session().drain().copy();
+        CompletableFuture<Void> drained = member.drain().copy();
         world.after(patienceMs, () -> drained.complete(null));
         drained.thenComposeAsync(done -> member.stopCleanly(), main)
                 .whenComplete((done, failure) -> main.execute(() -> {

@@ -25,6 +25,7 @@ import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
@@ -261,7 +262,13 @@ public final class BrokerReplicationStack {
         repairs.start();
     }
 
-    /** Ends moves and replication, and closes the logs; to be called after {@link BrokerSession#drain}. */
+    /** Has the leaders send their high watermarks, and moves the leaderships away. See {@link BrokerSession#drain}. */
+    public CompletableFuture<Void> drain() {
+        registry.all().forEach(replica -> replica.deliver(ReplicaEvent.DrainStarted.INSTANCE));
+        return session.drain();
+    }
+
+    /** Ends moves and replication, and closes the logs; to be called after {@link #drain}. */
     public CompletableFuture<Void> stopCleanly() {
         repairs.stop();
         moves.close();
