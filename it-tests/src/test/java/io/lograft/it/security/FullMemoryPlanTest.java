@@ -235,6 +235,8 @@ final class FullMemoryPlanTest {
             case KAFKA_REQUESTS -> clients::leaveKafkaRequestUnfinished;
             case PRODUCE_APPENDED, PRODUCE_WAITING -> clients::produceToStalledPartitions;
             case LOG_TAILS -> clients::appendToLogTail;
+            // A read counts only until its consumer takes it, which no client can delay.
+            case DISK_READS -> () -> {};
             case REST_BODIES -> clients::leaveRestBodyUnfinished;
             case REGISTRY_BODIES -> clients::leaveRegistryBodyUnfinished;
             case HTTP_RESPONSES -> clients::leaveHttpResponseUnread;

@@ -241,6 +241,7 @@ public final class BrokerNode implements AutoCloseable {
                         this::votersKnown,
                         fatal),
                 BrokerReplicationStack.Interceptors.NONE);
+        config.heap().account(MemoryBudgetCategory.DISK_READS).count(member::diskReadBytes);
         session = member.session();
         metadataLoop = member.loop();
         fetchLoops = systemThreads.networkLoops("fetch", sizing.loops(), member.clocks());

@@ -29,6 +29,8 @@ public enum MemoryBudgetCategory {
     PRODUCE_APPENDED(Kind.REQUESTS),
     PRODUCE_WAITING(Kind.REQUESTS),
     LOG_TAILS(Kind.REQUESTS),
+    /** Disk reads that their consumers have yet to take. They are on the heap if the read cache is full. */
+    DISK_READS(Kind.REQUESTS),
     REST_BODIES(Kind.REQUESTS),
     REGISTRY_BODIES(Kind.REQUESTS),
     HTTP_RESPONSES(Kind.REQUESTS),

@@ -117,6 +117,7 @@ public final class MemoryPlan {
             case PRODUCE_APPENDED -> sized(10, 4);
             case PRODUCE_WAITING -> sized(16, 10);
             case LOG_TAILS -> sized(4, 11);
+            case DISK_READS -> Math.min(sized(16, 4), 256 * MIB);
             // One address's share takes at least two of the largest bodies.
             case REST_BODIES -> TenantFairSharePool.sizeForShare(Math.max(16 * MIB, heapBytes / 50));
             // One address's share takes six of the largest bodies.

@@ -168,6 +168,7 @@ final class MemoryPlanTest {
             case PRODUCE_APPENDED -> "batches of produce streams that are being replicated";
             case PRODUCE_WAITING -> "batches of produce streams that wait for their turn";
             case LOG_TAILS -> "the cache of each log's newest batches";
+            case DISK_READS -> "disk reads for consumers, divided among the log directories";
             case REST_BODIES -> "large bodies at the `rest://` listener";
             case REGISTRY_BODIES -> "large bodies at the schema registry";
             case HTTP_RESPONSES -> "unread responses of the console and the metrics (`http-responses`)";

@@ -202,7 +202,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                             registry,
                             ReplicateRequest.Hello::getDefaultInstance),
                     this,
-                    DiskThreads.start(threads, 2),
+                    DiskThreads.start(threads, 2, 32 << 20),
                     replicas.failuresOf(storage.directoryId()),
                     new DiskSpaceBudget(),
                     BrokerMetrics.NONE,

@@ -167,6 +167,7 @@ public final class SimProcess implements SimThreads.Processor {
                         ? ReplicaSettings.DEFAULT.withReadsFromFollowers()
                         : ReplicaSettings.DEFAULT,
                 world.between(1, 2),
+                32 << 20,
                 // A few blocks fill a half, so that the journal is reused all the time, and often has no room.
                 cluster.hasJournals()
                         ? new JournalConfig(id() * WriteAheadJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)

@@ -57,6 +57,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -74,6 +75,7 @@ public final class BrokerReplicationStack {
             ReplicaDefaults defaults,
             ReplicaSettings replica,
             int partitionLoops,
+            long diskReadBytes,
             JournalConfig journal,
             Maintenance maintenance) {}
 
@@ -124,6 +126,7 @@ public final class BrokerReplicationStack {
     private final FollowerToLeaderStreams leaders;
     private final ReplicationServer followers;
     private final LogDirectoryRegistry hosts;
+    private final List<DiskThreads> disks = new CopyOnWriteArrayList<>();
     private final HostedReplicas replicas;
     private final DirectoryMoveScheduler moves;
     private final RepairService repairs;
@@ -224,11 +227,12 @@ public final class BrokerReplicationStack {
                         settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
         for (LockedLogDirectory storage : environment.storages().opened()) {
             DiskSpaceBudget diskBudget = new DiskSpaceBudget();
+            disks.add(DiskThreads.start(threads, environment.storages().opened().size(), settings.diskReadBytes()));
             ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
                     leaders,
                     proposals,
-                    DiskThreads.start(threads, environment.storages().opened().size()),
+                    disks.getLast(),
                     replicas.failuresOf(storage.directoryId()),
                     diskBudget,
                     environment.metrics(),
@@ -274,6 +278,15 @@ public final class BrokerReplicationStack {
         moves.close();
         leaders.close();
         return replicas.stopCleanly();
+    }
+
+    /** Returns the memory of the disk reads that consumers have yet to take. Takes no lock. */
+    public long diskReadBytes() {
+        long sum = 0;
+        for (DiskThreads disk : disks) {
+            sum += disk.consumerReads().untakenBytes();
+        }
+        return sum;
     }
 
     /** The metadata loop. */

@@ -3,6 +3,7 @@ package io.lograft.broker.app.member;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.config.StorageConfig;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.host.LockedLogDirectories;
@@ -36,6 +37,7 @@ public final class ReplicationStackSettingsFactory {
                         -1, storage.log(), storage.produce(), config.remote().tier()),
                 replica(config),
                 partitionLoops,
+                config.heap().plan().bytes(MemoryBudgetCategory.DISK_READS),
                 storage.journal(),
                 new BrokerReplicationStack.Maintenance(
                         storage.recoveryThreads(),

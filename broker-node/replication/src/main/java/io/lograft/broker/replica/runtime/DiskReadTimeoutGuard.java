@@ -22,13 +22,12 @@ public final class DiskReadTimeoutGuard {
     /** A longer timeout comes from a hang, and ends with the next read. */
     private static final long KEPT_TIMEOUT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** The results of reads that readers have yet to take. They are on the heap if the read cache is full. */
-    private static final int UNTAKEN_BYTES_MAX = 16 << 20;
-
     /** A read counts with at least this size, because its first batch may exceed its limit. */
     private static final int READ_BYTES_MIN = 1 << 20;
 
-    private final FifoByteBudget untaken = new FifoByteBudget(UNTAKEN_BYTES_MAX);
+    /** The results of reads that readers have yet to take. They are on the heap if the read cache is full. */
+    private final FifoByteBudget untaken;
+
     private final Executor workers;
     private final Executor helpers;
     private final LongSupplier nowNs;
@@ -61,10 +60,16 @@ public final class DiskReadTimeoutGuard {
      *
      * @param helpers runs the reads whose caller waits, which it may do on the caller's thread
      */
-    public DiskReadTimeoutGuard(Executor workers, Executor helpers, LongSupplier nowNs) {
+    public DiskReadTimeoutGuard(Executor workers, Executor helpers, long untakenBytesMax, LongSupplier nowNs) {
+        this.untaken = new FifoByteBudget(untakenBytesMax);
         this.workers = workers;
         this.helpers = helpers;
         this.nowNs = nowNs;
+    }
+
+    /** Returns the bytes of the reads that have been admitted and not released. Takes no lock. */
+    public long untakenBytes() {
+        return untaken.takenBytes();
     }
 
     /** Returns true while a read has been running for longer than the timeout. */

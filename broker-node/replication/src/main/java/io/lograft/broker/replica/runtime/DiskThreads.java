@@ -29,8 +29,12 @@ public record DiskThreads(
     private static final int CHANGE_THREADS = 16;
     private static final int CONSUMER_THREADS = 16;
 
-    /** Creates the pools for one directory. If it is the broker's only one, queues read on their own threads. */
-    public static DiskThreads start(ThreadSource threads, int directoryCount) {
+    /**
+     * Creates the pools for one directory. If it is the broker's only one, queues read on their own threads.
+     *
+     * @param diskReadBytes the memory for the consumers' reads of all directories together
+     */
+    public static DiskThreads start(ThreadSource threads, int directoryCount, long diskReadBytes) {
         Executor reads = threads.workers("replica-read", 2 * ReplicationReadQueue.THREADS);
         return new DiskThreads(
                 threads.workers("flush", FLUSH_THREADS),
@@ -42,6 +46,7 @@ public record DiskThreads(
                 new DiskReadTimeoutGuard(
                         threads.workers("consumer-read", CONSUMER_THREADS),
                         directoryCount == 1 ? Runnable::run : threads.helpers("queue-read", CONSUMER_THREADS),
+                        diskReadBytes / directoryCount,
                         System::nanoTime));
     }
 
@@ -54,7 +59,7 @@ public record DiskThreads(
                 threads,
                 new ReplicationReadQueue(threads),
                 new ReplicationReadQueue(threads),
-                new DiskReadTimeoutGuard(Runnable::run, Runnable::run, System::nanoTime));
+                new DiskReadTimeoutGuard(Runnable::run, Runnable::run, Long.MAX_VALUE, System::nanoTime));
     }
 
     public DiskThreads withConsumerReads(DiskReadTimeoutGuard others) {

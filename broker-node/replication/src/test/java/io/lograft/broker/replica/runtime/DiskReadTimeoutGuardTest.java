@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 final class DiskReadTimeoutGuardTest {
     private final AtomicLong nowNs = new AtomicLong();
-    private final DiskReadTimeoutGuard guard = new DiskReadTimeoutGuard(Runnable::run, Runnable::run, nowNs::get);
+    private final DiskReadTimeoutGuard guard =
+            new DiskReadTimeoutGuard(Runnable::run, Runnable::run, 2 << 20, nowNs::get);
 
     @Test
     void aQuickReadDoesNotMakeASlowDiskSilent() {
@@ -39,6 +41,19 @@ final class DiskReadTimeoutGuardTest {
         }
 
         assertThat(isSilentAfter(500)).isTrue();
+    }
+
+    @Test
+    void aReadWaitsUntilEarlierResultsLeaveRoom() {
+        assertThat(guard.start(2 << 20, () -> false, () -> {})).isDone();
+        CompletableFuture<Long> second = guard.start(1 << 20, () -> false, () -> {});
+        assertThat(second).isNotDone();
+        assertThat(guard.untakenBytes()).isEqualTo(2 << 20);
+
+        guard.release(2 << 20);
+
+        assertThat(second).isDone();
+        assertThat(guard.untakenBytes()).isEqualTo(1 << 20);
     }
 
     /** Runs a read that takes so long, and returns whether the disk was silent at its end. */

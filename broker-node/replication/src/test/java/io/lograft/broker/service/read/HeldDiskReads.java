@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HeldDiskReads {
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
     private final AtomicLong nowNs = new AtomicLong();
-    private final DiskReadTimeoutGuard guard = new DiskReadTimeoutGuard(this::execute, Runnable::run, nowNs::get);
+    private final DiskReadTimeoutGuard guard =
+            new DiskReadTimeoutGuard(this::execute, Runnable::run, 16 << 20, nowNs::get);
     private volatile boolean isHolding;
 
     private void execute(Runnable read) {
