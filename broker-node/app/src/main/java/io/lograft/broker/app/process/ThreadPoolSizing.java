@@ -23,15 +23,15 @@ public record ThreadPoolSizing(int cores, long heapBytesMax, Optional<Integer> t
                 threadsPerPool);
     }
 
-    /** Returns the number of threads in each of the fetch, group and codec pools. */
+    /** Returns the number of threads in each of the group, queue and codec pools, and of loops for fetches. */
     public int loops() {
         return threadsPerPool.orElse(
                 Math.clamp(Math.ceilDiv(heapBytesMax, HEAP_BYTES_PER_THREAD), 2, Math.max(2, cores)));
     }
 
     /**
-     * Returns the number of network threads, which also run the partition loops. One core is left for fsyncs and
-     * fetches, because another thread would only reduce batching.
+     * Returns the number of network threads, which also run the loops of partitions and fetches. One core is left for
+     * the disks' threads, because another thread would only reduce batching.
      */
     public int writeLoops() {
         return loops() - 1;
@@ -39,8 +39,8 @@ public record ThreadPoolSizing(int cores, long heapBytesMax, Optional<Integer> t
 
     /** The line for the broker's log. */
     public String describe() {
-        return describeMachine() + "; threads for the network and its partitions: " + writeLoops()
-                + ", for fetches, groups and codecs: " + loops() + " each";
+        return describeMachine() + "; threads for the network, its partitions and fetches: " + writeLoops()
+                + ", for groups, queues and codecs: " + loops() + " each";
     }
 
     String describeMachine() {
