@@ -25,6 +25,7 @@ import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
@@ -56,6 +57,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -73,6 +75,7 @@ public final class BrokerReplicationStack {
             ReplicaDefaults defaults,
             ReplicaSettings replica,
             int partitionLoops,
+            long diskReadBytes,
             JournalConfig journal,
             Maintenance maintenance) {}
 
@@ -123,6 +126,7 @@ public final class BrokerReplicationStack {
     private final FollowerToLeaderStreams leaders;
     private final ReplicationServer followers;
     private final LogDirectoryRegistry hosts;
+    private final List<DiskThreads> disks = new CopyOnWriteArrayList<>();
     private final HostedReplicas replicas;
     private final DirectoryMoveScheduler moves;
     private final RepairService repairs;
@@ -223,11 +227,12 @@ public final class BrokerReplicationStack {
                         settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
         for (LockedLogDirectory storage : environment.storages().opened()) {
             DiskSpaceBudget diskBudget = new DiskSpaceBudget();
+            disks.add(DiskThreads.start(threads, environment.storages().opened().size(), settings.diskReadBytes()));
             ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
                     leaders,
                     proposals,
-                    DiskThreads.start(threads, environment.storages().opened().size()),
+                    disks.getLast(),
                     replicas.failuresOf(storage.directoryId()),
                     diskBudget,
                     environment.metrics(),
@@ -261,12 +266,27 @@ public final class BrokerReplicationStack {
         repairs.start();
     }
 
-    /** Ends moves and replication, and closes the logs; to be called after {@link BrokerSession#drain}. */
+    /** Has the leaders send their high watermarks, and moves the leaderships away. See {@link BrokerSession#drain}. */
+    public CompletableFuture<Void> drain() {
+        registry.all().forEach(replica -> replica.deliver(ReplicaEvent.DrainStarted.INSTANCE));
+        return session.drain();
+    }
+
+    /** Ends moves and replication, and closes the logs; to be called after {@link #drain}. */
     public CompletableFuture<Void> stopCleanly() {
         repairs.stop();
         moves.close();
         leaders.close();
         return replicas.stopCleanly();
+    }
+
+    /** Returns the memory of the disk reads that consumers have yet to take. Takes no lock. */
+    public long diskReadBytes() {
+        long sum = 0;
+        for (DiskThreads disk : disks) {
+            sum += disk.consumerReads().untakenBytes();
+        }
+        return sum;
     }
 
     /** The metadata loop. */

@@ -43,7 +43,7 @@ final class ConsumerDiskRead {
 
     void start(DiskReadTimeoutGuard disk) {
         release = () -> disk.release(size.bytesMax());
-        tookNs = disk.start(size.bytesMax(), this::run);
+        tookNs = disk.start(size.bytesMax(), () -> isAbandoned, this::run);
     }
 
     void startAndWait(DiskReadTimeoutGuard disk) {
@@ -72,6 +72,11 @@ final class ConsumerDiskRead {
     /** Returns how long the finished read has taken, or 0 if it has failed. */
     long tookNs() {
         return tookNs.isCompletedExceptionally() ? 0 : tookNs.join();
+    }
+
+    /** Returns true if the finished read has succeeded without finding a batch. */
+    boolean isEmpty() {
+        return batches != null && batches.read() instanceof LogReadResult.Batches read && read.sizeBytes() == 0;
     }
 
     /** Returns false if the finished read has more bytes than a reader can take whose limits have fallen meanwhile. */
