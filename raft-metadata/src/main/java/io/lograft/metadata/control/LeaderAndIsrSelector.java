@@ -112,7 +112,7 @@ final class LeaderAndIsrSelector {
                         .findFirst()
                 : Optional.empty();
         // The partition stays as it is until a target replica can lead, and the target has fsynced what is committed.
-        if (!dropsReplica || (leader.isPresent() && !draft.awaitsFlushes())) {
+        if (!dropsReplica || (leader.isPresent() && draft.commitMode() != FlushMode.QUORUM)) {
             draft.assign(next, Optional.empty(), leader);
         }
     }

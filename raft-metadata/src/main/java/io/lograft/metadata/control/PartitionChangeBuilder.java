@@ -94,11 +94,6 @@ final class PartitionChangeBuilder {
         return lostMembers;
     }
 
-    /** Returns true if a member may lack an fsync, and the ISR is large enough for the leader to end that state. */
-    boolean awaitsFlushes() {
-        return commitMode == FlushMode.QUORUM && isr.size() >= minimum;
-    }
-
     FlushMode commitMode() {
         return commitMode;
     }
@@ -135,11 +130,15 @@ final class PartitionChangeBuilder {
 
     /**
      * Takes the leader's ISR and commit mode. An ISR that may commit in that mode confirms that the former members are
-     * no longer needed. Any other ISR leaves them and the mode as they are.
+     * no longer needed, and so does one that has the target of a reassignment. Any other ISR leaves them and the mode as
+     * they are.
      */
     void acceptProposal(Collection<BrokerId> members, FlushMode mode) {
-        boolean mayCommit = members.size() >= (mode == FlushMode.QUORUM ? replicas.size() : minimum);
-        if (mayCommit && (keepsFormerMembers() || mode != FlushMode.COMMIT)) {
+        boolean hasTarget =
+                reassignment.filter(move -> members.containsAll(move.target())).isPresent();
+        boolean isEnough =
+                mode == FlushMode.QUORUM ? members.size() == replicas.size() : members.size() >= minimum || hasTarget;
+        if (isEnough && (keepsFormerMembers() || mode != FlushMode.COMMIT)) {
             completeReplicas.retainAll(members);
             lostMembers = List.of();
             commitMode = mode;

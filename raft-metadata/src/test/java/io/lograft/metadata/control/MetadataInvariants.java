@@ -201,7 +201,7 @@ public final class MetadataInvariants {
     private static void checkCopies(
             Supplier<String> what, TopicImage topic, PartitionImage before, PartitionImage after) {
         if (!after.replicaIds().containsAll(before.replicaIds())) {
-            if (after.commitMode() == FlushMode.QUORUM && after.isr().size() >= topic.effectiveMinIsr(before)) {
+            if (after.commitMode() == FlushMode.QUORUM) {
                 assertThat(after.replicas()).as(what).hasSizeGreaterThanOrEqualTo(before.formerReplicaCount());
             }
             int copies = before.isr().size() + before.eligible().size();

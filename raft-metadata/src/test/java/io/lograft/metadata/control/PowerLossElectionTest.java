@@ -139,6 +139,8 @@ class PowerLossElectionTest {
         world.fence(2, 3);
 
         reassignTo(1);
+        assertThat(partition().replicas()).as("before the leader has confirmed its fsyncs").hasSize(3);
+        propose(FlushMode.COMMIT, 1);
 
         assertThat(partition().replicaIds()).isEqualTo(ids(1));
     }

@@ -58,7 +58,7 @@ final class DesiredReplicaStateFactory {
                 flushModeOfLog(topic, partition),
                 partition.lastUncleanEpoch(),
                 topic.growth().renamedEpochOf(partition.partition()),
-                new CommitModes(partition.commitMode(), wantedCommitMode(image, topic, partition)));
+                new CommitModes(partition.commitMode(), wantedCommitMode(image, topic, partition), partition.reassignment().filter(move -> partition.isr().containsAll(move.target())).isPresent()));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)

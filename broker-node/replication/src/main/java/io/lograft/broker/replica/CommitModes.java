@@ -8,10 +8,11 @@ import io.lograft.model.FlushMode;
  *
  * @param current the mode in the metadata
  * @param wanted the mode that the leader proposes while all replicas are in sync
+ * @param isTargetInSync the ISR has all replicas that a reassignment will keep, so it may be confirmed even below the minimum
  */
-public record CommitModes(FlushMode current, FlushMode wanted) {
+public record CommitModes(FlushMode current, FlushMode wanted, boolean isTargetInSync) {
     /** The modes of a partition with {@code flush.mode=commit}, and of any partition before metadata version 8. */
-    public static final CommitModes COMMIT = new CommitModes(FlushMode.COMMIT, FlushMode.COMMIT);
+    public static final CommitModes COMMIT = new CommitModes(FlushMode.COMMIT, FlushMode.COMMIT, false);
 
     /** Returns true if the metadata lets a commit do without one replica's fsync, and is meant to go on doing so. */
     boolean isSteadyQuorum() {

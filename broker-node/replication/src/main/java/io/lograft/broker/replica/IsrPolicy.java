@@ -98,7 +98,7 @@ final class IsrPolicy {
         }
         FlushMode mode = commitModeFor(wanted, neededOffset);
         boolean changesMode = mode != followers.configuration().commitModes().current();
-        if (outstanding || wanted != confirmed || changesMode || (awaitsConfirmation && mayCommitWith(wanted, mode))) {
+        if (outstanding || wanted != confirmed || changesMode || (awaitsConfirmation && mayConfirm(wanted, mode))) {
             propose(wanted, mode, nowMs, effects);
         }
     }
@@ -108,15 +108,18 @@ final class IsrPolicy {
         CommitModes modes = followers.configuration().commitModes();
         FlushMode next =
                 modes.wanted() == FlushMode.QUORUM && !hasAllReplicas(members) ? FlushMode.COMMIT : modes.wanted();
-        return next != modes.current() && mayCommitWith(members, next) && followers.leastPosition(members) >= neededOffset
+        return next != modes.current() && mayConfirm(members, next) && followers.leastPosition(members) >= neededOffset
                 ? next
                 : modes.current();
     }
 
-    private boolean mayCommitWith(long members, FlushMode mode) {
+    /** Returns true if the controller will let the former members go when it accepts this ISR and mode. */
+    private boolean mayConfirm(long members, FlushMode mode) {
+        PartitionLeaderAndIsr configuration = followers.configuration();
+        boolean hasTarget = configuration.commitModes().isTargetInSync() && (members & confirmed) == confirmed;
         return mode == FlushMode.QUORUM
                 ? hasAllReplicas(members)
-                : Long.bitCount(members) >= followers.configuration().minimum();
+                : Long.bitCount(members) >= configuration.minimum() || hasTarget;
     }
 
     /**

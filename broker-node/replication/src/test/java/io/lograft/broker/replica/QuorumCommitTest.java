@@ -194,6 +194,6 @@ class QuorumCommitTest {
                 COMMIT,
                 -1,
                 0,
-                new CommitModes(current, wanted)));
+                new CommitModes(current, wanted, false)));
     }
 }
