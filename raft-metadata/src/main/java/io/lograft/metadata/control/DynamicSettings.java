@@ -55,6 +55,18 @@ public final class DynamicSettings {
         return setting.ofGroup(image.settings(SettingsOwner.group(groupId)));
     }
 
+    /** Returns true for a key under which a broker copies a value from its file into the metadata. */
+    public static boolean isAnnounced(String key) {
+        return announced(key).isPresent();
+    }
+
+    private static Optional<Setting<?>> announced(String key) {
+        return DurabilityDefaults.ofFileKey(key)
+                .or(() -> Optional.<Setting<?>>ofNullable(
+                                SettingTable.ofBrokers().get(key))
+                        .filter(Setting::isAnnounced));
+    }
+
     static MetadataCommandResult alter(ClusterImage image, AlterSettings command) {
         Optional<MetadataCommandReply> refusal = check(image, command);
         if (refusal.isPresent()) {
@@ -107,11 +119,7 @@ public final class DynamicSettings {
 
     private static Optional<MetadataCommandReply> check(
             SettingsOwner.Kind kind, String key, String value, int version) {
-        Optional<Setting<?>> announced = DurabilityDefaults.ofFileKey(key)
-                .or(() -> Optional.<Setting<?>>ofNullable(
-                                SettingTable.ofBrokers().get(key))
-                        .filter(Setting::isAnnounced))
-                .filter(any -> kind == SettingsOwner.Kind.BROKER);
+        Optional<Setting<?>> announced = announced(key).filter(any -> kind == SettingsOwner.Kind.BROKER);
         Setting<?> setting = announced.orElseGet(() -> changeable(kind).get(key));
         if (setting == null) {
             return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));

@@ -4,10 +4,9 @@ import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.Map;
@@ -35,7 +34,7 @@ public final class DynamicConfigService {
     public CompletableFuture<MetadataCommandReply> alter(
             SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         Optional<String> announced =
-                set.keySet().stream().filter(DynamicConfigService::isAnnounced).findFirst();
+                set.keySet().stream().filter(DynamicSettings::isAnnounced).findFirst();
         if (announced.isPresent()) {
             return CompletableFuture.completedFuture(MetadataCommandReply.refused(
                     ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
@@ -47,7 +46,7 @@ public final class DynamicConfigService {
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);
                     // Kafka's older call replaces all settings of a broker, and would remove those that it announced.
-                    change.removed().removeIf(DynamicConfigService::isAnnounced);
+                    change.removed().removeIf(DynamicSettings::isAnnounced);
                     return controller.submit(
                             new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
                 });
@@ -77,12 +76,5 @@ public final class DynamicConfigService {
 
     private static Optional<MetadataCommandReply> invalid(String message) {
         return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, message));
-    }
-
-    private static boolean isAnnounced(String key) {
-        Setting<?> setting = SettingTable.ofBrokers().get(key);
-        return setting != null
-                ? setting.isAnnounced()
-                : DurabilityDefaults.ofFileKey(key).isPresent();
     }
 }

@@ -9,11 +9,11 @@ import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -165,8 +165,7 @@ final class ClusterRestorePlan {
         }
         List<String> brokers = saved.settingsOwners().stream()
                 .filter(owner -> owner.kind() == SettingsOwner.Kind.BROKER)
-                .filter(owner -> saved.settings(owner).keySet().stream()
-                        .anyMatch(key -> !SettingTable.ofBrokers().get(key).isAnnounced()))
+                .filter(owner -> !saved.settings(owner).keySet().stream().allMatch(DynamicSettings::isAnnounced))
                 .map(SettingsOwner::name)
                 .toList();
         if (!brokers.isEmpty()) {

@@ -176,6 +176,24 @@ final class LostClusterTest {
     }
 
     @Test
+    void theValuesOfTheLostBrokersFilesAreNeitherRestoredNorMissed() {
+        MetadataCommand announcement = new MetadataCommand.AlterSettings(
+                SettingsOwner.broker(RestoreRig.SELF),
+                new TreeMap<>(Map.of("file.flush.mode", "os", "file.min.insync.replicas", "1")),
+                new TreeSet<>(),
+                false);
+        assertThat(original.submit(announcement).message()).isEmpty();
+        original.pass(3_000);
+        second.store.objects.putAll(original.store.objects);
+
+        RestoreClusterResponse answer = run(from(URL));
+
+        assertRestored();
+        assertThat(answer.getNotesList()).noneMatch(note -> note.contains("single brokers"));
+        assertThat(second.image().settings(SettingsOwner.ALL_BROKERS)).doesNotContainKey("file.flush.mode");
+    }
+
+    @Test
     void thePlanChangesNothing() {
         List<MetadataRecord> before = second.image().toRecords();
 
