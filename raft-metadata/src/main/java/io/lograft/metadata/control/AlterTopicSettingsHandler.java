@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Handles the metadata command that changes the settings of an existing topic. */
-final class AlterTopicSettingsHandler {
+public final class AlterTopicSettingsHandler {
     private static final String CLEANUP_POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
 
     private AlterTopicSettingsHandler() {}
@@ -65,7 +65,8 @@ final class AlterTopicSettingsHandler {
         return new MetadataCommandResult(records, reply);
     }
 
-    private static TopicImage altered(ClusterImage image, TopicImage topic, AlterTopic command) {
+    /** Returns the topic with the settings that it has after this command, whose values must be valid. */
+    public static TopicImage altered(ClusterImage image, TopicImage topic, AlterTopic command) {
         NavigableMap<String, String> configs = new TreeMap<>(topic.configs());
         configs.putAll(command.set());
         command.remove().forEach(configs::remove);

@@ -3,6 +3,7 @@ package io.lograft.broker.service.policy;
 import io.lograft.broker.service.policy.TopicPolicy.Violation;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.AlterTopicSettingsHandler;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -233,9 +234,8 @@ public final class TopicPolicyGuard {
     private Stream<Violation> altered(
             ClusterImage image, TopicImage topic, MetadataCommand.AlterTopic alter, TopicPolicy policy) {
         Map<String, String> before = topic.ownSettings();
-        Map<String, String> after = new HashMap<>(before);
-        after.keySet().removeAll(alter.remove());
-        after.putAll(alter.set());
+        Map<String, String> after =
+                AlterTopicSettingsHandler.altered(image, topic, alter).ownSettings();
         int replicaCount = shape(topic).fewestReplicas();
         return ofChangedValues(policy, values(image, before, replicaCount), values(image, after, replicaCount));
     }

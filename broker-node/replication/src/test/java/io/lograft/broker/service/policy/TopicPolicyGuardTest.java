@@ -77,6 +77,17 @@ final class TopicPolicyGuardTest {
         assertThat(world.image().topic(name).isPresent()).isEqualTo(found == null);
     }
 
+    @ParameterizedTest
+    @CsvSource({"''", "9223372036854775807"})
+    void givingUpABoundOnFlushesIsJudgedByTheModeThatFollows(String noBound) {
+        set("flush.mode", "os");
+        set("topic.policy.settings", "flush.mode=commit");
+        create("t", 1, 3, Map.of("flush.ms", "1"));
+
+        assertThat(alter("t", Map.of("flush.ms", noBound)).message()).endsWith("does not allow flush.mode=os");
+        assertThat(alter("t", Map.of("flush.ms", "2")).message()).isEmpty();
+    }
+
     @Test
     void theDefaultNumberOfReplicasIsWhatTheLiveBrokersGive() {
         set("topic.policy.replicas.min", "3");
