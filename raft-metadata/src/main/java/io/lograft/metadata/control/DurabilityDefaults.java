@@ -105,7 +105,7 @@ public final class DurabilityDefaults {
     }
 
     /** Returns the flush mode from validated settings, or {@code otherwise} if it is not set. */
-    static FlushMode flushMode(Map<String, String> settings, FlushMode otherwise) {
+    public static FlushMode flushMode(Map<String, String> settings, FlushMode otherwise) {
         return Optional.ofNullable(settings.get(FLUSH_MODE))
                 .map(DurabilityDefaults::flushMode)
                 .orElse(otherwise);

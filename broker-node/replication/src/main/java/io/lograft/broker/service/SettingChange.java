@@ -53,13 +53,17 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
 
     /**
      * Adds the default of a removed flush mode or {@code min.insync.replicas}, because every topic must have both. A new
-     * bound on unflushed records replaces the topic's own flush mode.
+     * bound on unflushed records replaces the topic's own flush mode only if that is {@code os}. Any other must still
+     * apply when the bound is removed again.
+     *
+     * @param own the topic's own settings before the change
      */
-    SettingChange withDefaults(TopicDefaults defaults, int metadataVersion) {
+    SettingChange withDefaults(TopicDefaults defaults, Map<String, String> own, int metadataVersion) {
         SettingChange change = new SettingChange(new TreeMap<>(set), new TreeSet<>(removed));
         String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
         boolean isBounded = DurabilityDefaults.boundsFlushes(set);
-        if ((change.removed.remove(flushMode) || isBounded) && !set.containsKey(flushMode)) {
+        boolean hasOwnFsyncs = DurabilityDefaults.flushMode(own, FlushMode.OS) != FlushMode.OS;
+        if ((change.removed.remove(flushMode) || (isBounded && !hasOwnFsyncs)) && !set.containsKey(flushMode)) {
             change.set.put(flushMode, DurabilityDefaults.text(isBounded ? FlushMode.COMMIT : defaults.flushMode()));
             if (Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)) {
                 change.removed.add(flushMode);

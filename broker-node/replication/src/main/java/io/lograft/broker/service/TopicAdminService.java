@@ -8,6 +8,7 @@ import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -194,8 +195,10 @@ public final class TopicAdminService {
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         return submit(name, set, removed, () -> {
             ClusterImage now = image.get();
+            Map<String, String> own =
+                    now.topic(name).<Map<String, String>>map(TopicImage::configs).orElse(Map.of());
             SettingChange change = SettingChange.ofTopic(set, removed, now.metadataVersion())
-                    .withDefaults(DurabilityDefaults.over(defaults, now), now.metadataVersion());
+                    .withDefaults(DurabilityDefaults.over(defaults, now), own, now.metadataVersion());
             return new MetadataCommand.AlterTopic(name, change.set(), change.removed(), validateOnly);
         });
     }

@@ -19,6 +19,7 @@ import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,6 +91,8 @@ public final class AlterConfigsHandlers {
             removed.removeAll(set.keySet());
             // A tool that applies the declared settings again after a restore must not resume deletions by accident.
             removed.remove(RetentionSettingTable.DELETIONS_PAUSED.key());
+            // Declarations that were written for Kafka never name the flush mode, and must not weaken it.
+            removed.remove(TopicSettingTable.FLUSH_MODE.key());
             results.add(rejectDuplicates(
                             repeated.contains(named.apply(resource)),
                             RequestDuplicateKeyFinder.in(

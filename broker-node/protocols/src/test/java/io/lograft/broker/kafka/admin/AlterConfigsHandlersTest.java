@@ -120,6 +120,35 @@ final class AlterConfigsHandlersTest {
     }
 
     @Test
+    void aTopicsOwnFlushModeOutlastsABoundOnFlushes() {
+        assertThat(alter(BROKER, "", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "flush.mode", "commit")).isEqualTo(Errors.NONE);
+
+        assertThat(alter(TOPIC, "orders", SET, "flush.ms", "5")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", DELETE, "flush.ms", null)).isEqualTo(Errors.NONE);
+
+        assertThat(described(TOPIC, "orders", "flush.mode")).startsWith("commit of 1");
+    }
+
+    @Test
+    void replacingAllSettingsKeepsAFlushModeThatTheRequestDoesNotName() {
+        assertThat(alter(BROKER, "", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "flush.mode", "commit")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "retention.ms", "5")).isEqualTo(Errors.NONE);
+        AlterConfigsRequestData replaceAll = new AlterConfigsRequestData();
+        replaceAll
+                .resources()
+                .add(new AlterConfigsRequestData.AlterConfigsResource()
+                        .setResourceType(TOPIC)
+                        .setResourceName("orders"));
+
+        broker.ask(ApiKeys.ALTER_CONFIGS, replaceAll);
+
+        assertThat(described(TOPIC, "orders", "retention.ms")).startsWith("1000 of 4");
+        assertThat(described(TOPIC, "orders", "flush.mode")).startsWith("commit of 1");
+    }
+
+    @Test
     void theRateOfMovesIsDescribedOnlyWhileItIsSet() {
         String rate = "replica.alter.log.dirs.io.max.bytes.per.second";
         assertThat(describe(BROKER, "1")).doesNotContainKey(rate);
