@@ -90,6 +90,12 @@ public final class DynamicSettings {
                 ? new MetadataRecord.RemoveSettingsRecord(command.owner())
                 : new MetadataRecord.SettingsRecord(command.owner(), altered);
         List<MetadataRecord> records = new ArrayList<>(List.of(record));
+        Optional<String> lockOut = ConnectionLimitSettings.changesAddresses(command)
+                ? ConnectionLimitSettings.lockOut(image.apply(image.index() + 1, records), setting -> Optional.empty())
+                : Optional.empty();
+        if (lockOut.isPresent()) {
+            return MetadataCommandResult.refused(ErrorCode.INVALID_CONFIG, lockOut.get());
+        }
         if (image.supports(Feature.REASSIGNMENT_RETHROTTLE)
                 && RATES.stream().anyMatch(rate -> !Objects.equals(present.get(rate), altered.get(rate)))) {
             records.addAll(ReassignmentCommandHandler.rethrottle(

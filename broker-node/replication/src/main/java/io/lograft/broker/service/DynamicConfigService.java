@@ -4,14 +4,18 @@ import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.ConnectionLimitSettings;
 import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Serves admin requests that change the settings of running brokers and of groups. Errors are returned in the reply.
@@ -20,14 +24,21 @@ import java.util.concurrent.CompletableFuture;
 public final class DynamicConfigService {
     private final MetadataCommandSubmitter controller;
     private final SettingLimitChecker.OnExcess onExcess;
+    private final Function<MetadataCommand.AlterSettings, Optional<String>> faultWithFile;
 
+    /** Creates the service of a broker whose file has only defaults. */
     public DynamicConfigService(MetadataCommandSubmitter controller) {
-        this(controller, SettingLimitChecker.OnExcess.REFUSE);
+        this.controller = controller;
+        this.onExcess = SettingLimitChecker.OnExcess.REFUSE;
+        this.faultWithFile = change -> Optional.empty();
     }
 
-    public DynamicConfigService(MetadataCommandSubmitter controller, SettingLimitChecker.OnExcess onExcess) {
-        this.onExcess = onExcess;
+    public DynamicConfigService(
+            MetadataCommandSubmitter controller, EffectiveSettingResolver broker, Supplier<ClusterImage> image) {
         this.controller = controller;
+        this.onExcess = SettingLimitChecker.OnExcess.of(broker);
+        this.faultWithFile =
+                change -> ConnectionLimitSettings.lockOutWithFile(image.get(), change, broker::startedWith);
     }
 
     /** Changes settings. Those that are removed or set to an empty value return to their defaults. */
@@ -47,8 +58,13 @@ public final class DynamicConfigService {
                     SettingChange change = SettingChange.of(owner, set, removed);
                     // Kafka's older call replaces all settings of a broker, and would remove those that it announced.
                     change.removed().removeIf(DynamicSettings::isAnnounced);
-                    return controller.submit(
-                            new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
+                    var command =
+                            new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly);
+                    return faultWithFile
+                            .apply(command)
+                            .flatMap(DynamicConfigService::invalid)
+                            .map(CompletableFuture::completedFuture)
+                            .orElseGet(() -> controller.submit(command));
                 });
     }
 

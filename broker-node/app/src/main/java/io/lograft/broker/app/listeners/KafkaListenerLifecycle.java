@@ -18,7 +18,6 @@ import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.service.DynamicConfigService;
-import io.lograft.broker.service.SettingLimitChecker;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.GrpcTransport;
@@ -135,8 +134,7 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
                 .addTopics(topics, parts.settings(), config.network().kafka().createsTopics())
                 .addConfigs(
                         topics,
-                        new DynamicConfigService(
-                                parts.clientCommands(), SettingLimitChecker.OnExcess.of(parts.settings())),
+                        new DynamicConfigService(parts.clientCommands(), parts.settings(), session::image),
                         parts.settings(),
                         new DeadLetterTopicAuthorizer(parts.deadLetterTopics(), coordinators.queues()))
                 .addClusterAdmin(parts.partitionChanges(), parts.quorumReader(), parts.directories())

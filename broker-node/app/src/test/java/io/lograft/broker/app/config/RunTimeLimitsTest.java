@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.SettingLimitChecker.OnExcess;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;
@@ -16,6 +17,8 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.SettingValue;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,8 +108,42 @@ final class RunTimeLimitsTest {
         assertThat(set(ALL, overrides, "", OnExcess.REFUSE).message()).contains("would lock out every client");
     }
 
+    @Test
+    void aChangeCannotReplaceTheAddressesThatTheFileAdmits() {
+        String overrides = "max.connections.per.ip.overrides";
+        Map<String, String> file = Map.of("max.connections.per.ip", "0", overrides, "localhost:5");
+
+        for (SettingsOwner owner : List.of(ALL, SELF)) {
+            assertThat(set(owner, overrides, "192.0.2.7:0", file).message()).contains("would lock out every client");
+        }
+        assertThat(set(ALL, overrides, "192.0.2.7:0, 127.0.0.1:5", file).message())
+                .isEmpty();
+        assertThat(set(ALL, overrides, "", file).message()).isEmpty();
+    }
+
+    @Test
+    void aBrokersOwnOverridesCannotReplaceTheLastAddressThatMayConnect() {
+        String overrides = "max.connections.per.ip.overrides";
+        set(ALL, overrides, "127.0.0.1:5", OnExcess.REFUSE);
+        set(ALL, "max.connections.per.ip", "0", OnExcess.REFUSE);
+
+        assertThat(set(SELF, overrides, "127.0.0.2:0", OnExcess.REFUSE).message())
+                .contains("would lock out every client");
+        assertThat(set(SELF, overrides, "127.0.0.2:1", OnExcess.REFUSE).message())
+                .isEmpty();
+    }
+
     private MetadataCommandReply set(SettingsOwner owner, String key, String value, OnExcess onExcess) {
-        return new DynamicConfigService(command -> CompletableFuture.completedFuture(submit(command)), onExcess)
+        return set(owner, key, value, Map.of("message.max.bytes.excess", onExcess == OnExcess.LOWER ? "lower" : "refuse"));
+    }
+
+    private MetadataCommandReply set(SettingsOwner owner, String key, String value, Map<String, String> file) {
+        Map<String, SettingValue> configured = new HashMap<>();
+        file.forEach((name, text) -> configured.put(name, new SettingValue(text, "file")));
+        return new DynamicConfigService(
+                        command -> CompletableFuture.completedFuture(submit(command)),
+                        new EffectiveSettingResolver(new BrokerId(1), configured),
+                        () -> image)
                 .alter(owner, Map.of(key, value), List.of(), false)
                 .join();
     }

@@ -13,7 +13,6 @@ import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.MetadataCommandSubmitter;
-import io.lograft.broker.service.SettingLimitChecker;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -229,7 +228,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 : SettingsOwner.ALL_BROKERS;
         GrpcUnaryResponder.respondLater(
                 client,
-                new DynamicConfigService(controller, SettingLimitChecker.OnExcess.of(local.settings()))
+                new DynamicConfigService(controller, local.settings(), state::image)
                         .alter(owner, request.getSetMap(), request.getRemoveList(), false)
                         .thenApply(reply -> GrpcUnaryResponder.unlessRefused(
                                 reply, AlterBrokerSettingsResponse.getDefaultInstance())));
