@@ -13,6 +13,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.client.LograftException;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -226,6 +228,47 @@ class LogServiceApiTest {
         assertShared(api::subscribe, first, "(limit subscribe-streams)");
     }
 
+    @Test
+    void changedLimitsApplyToNewCallsAndStreams() {
+        gateway.hold = new CountDownLatch(1);
+        api.limitTo(new SimpleApiLimits(1, 2, 3, 4));
+        PublishOneRequest record =
+                PublishOneRequest.newBuilder().setTopic("t").setRecord(RECORD).build();
+        SubscribeRequest start = SubscribeRequest.newBuilder()
+                .setStart(SubscribeRequest.Start.newBuilder().addTopics("t").setCreditBytes(1))
+                .build();
+        Supplier<CompletableFuture<?>> subscription = () -> opened(api::subscribe, start);
+
+        assertTakes(
+                1,
+                () -> opened(
+                        api::publish,
+                        PublishRequest.newBuilder()
+                                .setTopic("t")
+                                .setRecord(RECORD)
+                                .build()));
+        assertTakes(2, subscription);
+        assertTakes(3, () -> publish(record));
+        assertTakes(4, () -> fetch(FetchOneRequest.newBuilder().setTopic("t").build()));
+
+        api.limitTo(new SimpleApiLimits(1, 5, 3, 4));
+        assertTakes(3, subscription);
+        gateway.hold.countDown();
+    }
+
+    private static <Q, R> CompletableFuture<?> opened(Function<FakeCall<R>, StreamObserver<Q>> method, Q first) {
+        FakeCall<R> call = new FakeCall<>();
+        method.apply(call).onNext(first);
+        return call.done;
+    }
+
+    private static void assertTakes(int count, Supplier<CompletableFuture<?>> call) {
+        for (int i = 0; i < count; i++) {
+            assertThat(call.get()).isNotDone();
+        }
+        assertThat(GrpcErrors.of(failure(call.get())).code()).isEqualTo(ErrorCode.BUSY);
+    }
+
     private static <Q, R> void assertShared(Function<FakeCall<R>, StreamObserver<Q>> method, Q first, String limit) {
         List<FakeCall<R>> calls = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
@@ -335,7 +378,16 @@ class LogServiceApiTest {
             if (failure != null) {
                 throw failure;
             }
+            awaitRelease();
             return new Written(record.partition(), 41, record.timestampMs(), false);
+        }
+
+        private void awaitRelease() {
+            try {
+                assertThat(hold.await(10, TimeUnit.SECONDS)).isTrue();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
         }
 
         @Override
@@ -381,11 +433,7 @@ class LogServiceApiTest {
             if (failure != null) {
                 throw failure;
             }
-            try {
-                assertThat(hold.await(10, TimeUnit.SECONDS)).isTrue();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
+            awaitRelease();
             return new Read(List.of(LogRecord.newBuilder().setOffset(offset).build()), offset + 1, 0);
         }
 

@@ -66,6 +66,30 @@ final class KafkaListenerTest {
         assertThat(port.inboundMessages()).containsExactly("first", "second", "third");
     }
 
+    @Test
+    void aChangedRateAppliesToAPortThatIsOpen() {
+        int unlimited = ConnectionLimitsConfig.UNLIMITED;
+        ConnectionAdmission admission = new ConnectionAdmission(
+                ConnectionLimitsConfig.DEFAULT,
+                new ConnectionLimits(100, 40, 10, 10, 10),
+                BrokerResourcePools.ofThisProcess(),
+                Optional.empty());
+        EmbeddedChannel port = new EmbeddedChannel(admission.acceptThrottle());
+        port.freezeTime();
+        port.writeInbound("first");
+        assertThat(port.config().isAutoRead()).isTrue();
+
+        admission.reconfigure(
+                new ConnectionLimitsConfig(unlimited, unlimited, Map.of(), 1, Duration.ZERO, Duration.ZERO));
+        port.writeInbound("second");
+        assertThat(port.config().isAutoRead()).isFalse();
+
+        admission.reconfigure(ConnectionLimitsConfig.DEFAULT);
+        pass(port, 1_000);
+        port.writeInbound("third");
+        assertThat(port.config().isAutoRead()).isTrue();
+    }
+
     private static EmbeddedChannel connect(ServedBroker broker, Duration idleMax) {
         EmbeddedChannel client = broker.connect();
         client.freezeTime();

@@ -361,6 +361,20 @@ final class UploadTest {
     }
 
     @Test
+    void aHigherRateSpeedsUpTheUploadsThatWait() {
+        TieredBroker slow = new TieredBroker(100);
+        slow.write(200);
+        slow.alter(TIERED);
+        slow.pass(4_000);
+        assertThat(slow.pointer().extent().endOffset()).isLessThan(100);
+
+        slow.uploads().reconfigure(Long.MAX_VALUE, 86_400_000);
+        slow.pass(4_000);
+
+        assertThat(slow.pointer().extent().endOffset()).isEqualTo(200);
+    }
+
+    @Test
     void aTopicGivesUpItsObjectsEvenWhileTheStoreIsDown() {
         upload(60);
         assertThat(broker.alter("cleanup.policy=compact").error()).isEqualTo(ErrorCode.INVALID_CONFIG);

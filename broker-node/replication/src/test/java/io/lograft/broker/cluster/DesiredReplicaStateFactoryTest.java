@@ -2,22 +2,34 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.TopicId;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +37,31 @@ import org.junit.jupiter.api.Test;
 class DesiredReplicaStateFactoryTest {
     private static final LogConfig BROKER = LogConfig.DEFAULTS.withCleanup(
             new CleanupConfig(true, false, new RetentionConfig(1_000, 2_000), new CompactionConfig(0.3, 4, 50, 6)));
+
+    @Test
+    void theExpiryOfProducersFollowsAChangeAtRunTime() {
+        FuzzedMetadata cluster = new FuzzedMetadata();
+        cluster.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        cluster.topic(new TopicId(1, 1), "orders", 1);
+        assertThat(producerExpiry(cluster.image())).isEqualTo(BROKER.producerExpiry());
+
+        cluster.submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS,
+                new TreeMap<>(Map.of("producer.id.expiration.ms", "5000")),
+                new TreeSet<>(),
+                false));
+
+        assertThat(producerExpiry(cluster.image())).isEqualTo(Duration.ofSeconds(5));
+    }
+
+    private static Duration producerExpiry(ClusterImage image) {
+        TopicImage topic = image.topic("orders").orElseThrow();
+        ReplicaDefaults defaults =
+                new ReplicaDefaults(1, BROKER, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS);
+        return DesiredReplicaStateFactory.spec(image, topic, topic.partitions().getFirst(), FuzzedMetadata.SELF, defaults)
+                .log()
+                .producerExpiry();
+    }
 
     @Test
     void aTopicThatSaysNothingFollowsTheBroker() {
