@@ -64,12 +64,14 @@ public enum Problem {
     UNCLEAN_LEADER,
     SINGLE_VOTER,
     /** A certificate expires soon, an ACL can never match, or the like. */
-    SECURITY;
+    SECURITY,
+    /** A broker's file has a default for topics that does not apply, because other brokers' files differ. */
+    FILES_DIFFER;
 
     /** Returns true if a cluster is still healthy with a finding of this kind. */
     public boolean isNote() {
         return switch (this) {
-            case MIRROR_BEHIND, SCRUB_BEHIND, MOVING, UNCLEAN_LEADER, SINGLE_VOTER, SECURITY -> true;
+            case MIRROR_BEHIND, SCRUB_BEHIND, MOVING, UNCLEAN_LEADER, SINGLE_VOTER, SECURITY, FILES_DIFFER -> true;
             default -> false;
         };
     }

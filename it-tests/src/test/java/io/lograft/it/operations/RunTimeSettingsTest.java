@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running broker follows the settings in the metadata, and its topics follow its file. */
+/** Running brokers follow the settings in the metadata, and their topics follow the files once they agree. */
 @Tag("operations")
 class RunTimeSettingsTest {
     private static final String SETTINGS = "topic describe orders --all-settings";
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(1).withKafka();
+    final ClusterProcesses brokers = new ClusterProcesses(2).withKafka();
 
     private final Operator operator = new Operator(brokers);
 
@@ -37,12 +37,18 @@ class RunTimeSettingsTest {
                 .containsPattern("flush.mode +commit +default");
         assertThatKafkaListenerCloses("127.0.0.2");
 
-        brokers.stop(List.of(1));
-        brokers.configure(1, "flush.mode=os");
-        brokers.restart(List.of(1));
+        restartWithoutFsyncs(1);
+        operator.sees("cluster health", "broker 1: its file has flush.mode=os, but commit applies");
+        restartWithoutFsyncs(2);
 
         operator.sees(SETTINGS, "flush.mode +os +--set");
         assertThatKafkaListenerCloses("127.0.0.2");
+    }
+
+    private void restartWithoutFsyncs(int broker) {
+        brokers.stop(List.of(broker));
+        brokers.configure(broker, "flush.mode=os");
+        brokers.restart(List.of(broker));
     }
 
     private void assertThatKafkaListenerCloses(String clientAddress) throws IOException {

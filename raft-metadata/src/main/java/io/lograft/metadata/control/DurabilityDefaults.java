@@ -11,6 +11,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,6 +71,27 @@ public final class DurabilityDefaults {
         SortedMap<String, String> defaults = ofFiles(stored);
         defaults.replaceAll(stored::getOrDefault);
         return defaults;
+    }
+
+    /**
+     * Returns one sentence for each value that a broker has announced and that does not apply, because other brokers'
+     * files differ. A value that was set at run time is meant to override the files, and gets no sentence.
+     */
+    public static List<String> ignoredFileValues(ClusterImage image, BrokerId broker) {
+        if (image.isControllerOnly(broker)) {
+            return List.of();
+        }
+        Map<String, String> stored = image.settings(SettingsOwner.ALL_BROKERS);
+        Map<String, String> agreed = ofFiles(stored);
+        List<String> sentences = new ArrayList<>();
+        ofFiles(image.settings(SettingsOwner.broker(broker))).forEach((key, value) -> {
+            String applied = agreed.getOrDefault(key, value);
+            if (!stored.containsKey(key) && !applied.equals(value)) {
+                sentences.add("its file has " + key + "=" + value + ", but " + applied
+                        + " applies until the files of all brokers agree");
+            }
+        });
+        return sentences;
     }
 
     /** Returns a broker's defaults for new topics, with the cluster's values in place of its file's. */

@@ -184,6 +184,23 @@ final class DurabilityDefaultsTest {
                 .isFalse();
     }
 
+    @Test
+    void aFileThatDiffersIsReportedUntilTheValueIsSetAtRunTime() {
+        upgradeWithUsualFiles();
+        announce(2, 3, "commit");
+
+        assertThat(DurabilityDefaults.ignoredFileValues(world.image(), new BrokerId(1)))
+                .isEmpty();
+        assertThat(DurabilityDefaults.ignoredFileValues(world.image(), new BrokerId(2)))
+                .singleElement()
+                .asString()
+                .startsWith("its file has min.insync.replicas=3, but 2 applies");
+
+        setForAll(Map.of(MINIMUM, "1"));
+        assertThat(DurabilityDefaults.ignoredFileValues(world.image(), new BrokerId(2)))
+                .isEmpty();
+    }
+
     private void upgradeWithUsualFiles() {
         world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
         List.of(1, 2, 3).forEach(id -> announce(id, 2, "commit"));

@@ -116,6 +116,12 @@ final class BrokerSettingsAnnouncer {
         }
         if (image.supports(Feature.SETTING_LAYERS) && !stored.entrySet().containsAll(topicDefaults.entrySet())) {
             set.putAll(topicDefaults);
+        } else {
+            for (String sentence : DurabilityDefaults.ignoredFileValues(image, self)) {
+                if (warned.add(sentence)) {
+                    LOG.warn("broker {}: {}", self, sentence);
+                }
+            }
         }
         if (!set.isEmpty() || !removed.isEmpty()) {
             lastRequest =

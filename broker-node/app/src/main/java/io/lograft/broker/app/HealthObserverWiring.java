@@ -14,6 +14,7 @@ import io.lograft.broker.monitoring.LimitRefusalObserver;
 import io.lograft.broker.monitoring.MirrorHealthObserver;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
@@ -40,6 +41,7 @@ record HealthObserverWiring(
         observer.add(this::observeLogTasks);
         observer.add(new MirrorHealthObserver(mirrors::runningCopies, mirrors::overdueSyncsMs));
         observer.add(this::observeSecurity);
+        observer.add(this::observeFile);
         return observer;
     }
 
@@ -77,6 +79,14 @@ record HealthObserverWiring(
                 .scrubs()
                 .forEach(scrub -> observations.addDelay(
                         Problem.SCRUB_BEHIND, Optional.empty(), "the scrub of " + scrub, scrub.overdueMs(), ""));
+    }
+
+    private void observeFile(HealthObservations observations) {
+        List<String> ignored =
+                DurabilityDefaults.ignoredFileValues(member.session().image(), config.brokerId());
+        if (!ignored.isEmpty()) {
+            observations.addCondition(Problem.FILES_DIFFER, Optional.empty(), "settings", String.join("; ", ignored));
+        }
     }
 
     private void observeSecurity(HealthObservations observations) {

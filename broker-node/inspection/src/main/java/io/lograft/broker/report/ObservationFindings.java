@@ -77,6 +77,11 @@ final class ObservationFindings {
                         new Rule(Duration.ofMinutes(5), "makes no progress", "run \"lograft mirror describe\"");
                     case MIRROR_FAILED -> new Rule(Duration.ZERO, "has failed", "run \"lograft mirror describe\"");
                     case SECURITY -> new Rule(Duration.ZERO, "", "");
+                    case FILES_DIFFER ->
+                        new Rule(
+                                Duration.ZERO,
+                                "",
+                                "make the files equal, or run \"lograft broker config --set KEY=VALUE\"");
                     default -> null;
                 });
     }
@@ -106,8 +111,11 @@ final class ObservationFindings {
     private static ClusterFinding summary(List<Observation> alike, Instant now) {
         Observation first = alike.getFirst();
         List<Integer> broker = List.of(first.brokerId());
-        if (first.kind() == Problem.SECURITY) {
-            return ClusterFinding.ofBrokers(first.kind(), broker, "broker " + first.brokerId() + ": " + first.cause());
+        if (first.kind() == Problem.SECURITY || first.kind() == Problem.FILES_DIFFER) {
+            // A user who may not describe the cluster gets no cause.
+            String cause = first.cause().isEmpty() ? "its settings need attention" : first.cause();
+            return ClusterFinding.ofBrokers(first.kind(), broker, "broker " + first.brokerId() + ": " + cause)
+                    .withAdvice(ruleOf(first.kind()).orElseThrow().advice());
         }
         List<TopicPartition> partitions = alike.stream()
                 .flatMap(one -> one.partition().stream())

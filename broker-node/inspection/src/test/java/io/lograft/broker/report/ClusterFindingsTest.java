@@ -115,6 +115,15 @@ class ClusterFindingsTest {
     }
 
     @Test
+    void aFileThatDiffersIsANoteWithAdvice() {
+        observe(Problem.FILES_DIFFER, null, "settings", 0, "its file has flush.mode=os");
+
+        assertThat(findings().problems()).isEmpty();
+        assertThat(findings().notes().getFirst().sentence())
+                .startsWith("broker 1: its file has flush.mode=os (make the files equal");
+    }
+
+    @Test
     void aSlowScrubAndAMirrorThatCatchesUpAreOnlyNotes() {
         observe(Problem.SCRUB_BEHIND, null, "the scrub of /data", 7_200, "");
         observe(Problem.MIRROR_BEHIND, ORDERS, "mirror east", 600, "");

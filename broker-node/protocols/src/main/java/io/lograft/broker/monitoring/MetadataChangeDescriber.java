@@ -13,6 +13,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.Setting;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -164,6 +165,16 @@ final class MetadataChangeDescriber {
         };
         Resource resource = owner.kind() == SettingsOwner.Kind.GROUP ? Resource.group(owner.name()) : Resource.CLUSTER;
         addChanges(name, resource, before.settings(owner), now.settings(owner));
+        if (owner.equals(SettingsOwner.ALL_BROKERS)) {
+            for (Setting<?> setting : DurabilityDefaults.SETTINGS) {
+                String former = before.settings(owner).get(DurabilityDefaults.fileKey(setting));
+                String present = now.settings(owner).get(DurabilityDefaults.fileKey(setting));
+                if (former != null && !former.equals(present)) {
+                    String text = name + ": their files now have " + setting.key() + "=" + present;
+                    sentences.add(new EventText("settings", text, Optional.of(resource)));
+                }
+            }
+        }
     }
 
     private void addChanges(String owner, Resource resource, Map<String, String> former, Map<String, String> settings) {

@@ -75,6 +75,24 @@ class InsightTest {
                 .satisfies(entry -> assertThat(entry.text()).contains("bob"));
     }
 
+    @Test
+    void anEventSaysWhenAllFilesHaveANewDefault() {
+        long start = image.index() + 1;
+        for (String mode : List.of("commit", "os")) {
+            for (int id : List.of(1, 2)) {
+                submit(new MetadataCommand.AlterSettings(
+                        SettingsOwner.broker(new BrokerId(id)),
+                        new TreeMap<>(Map.of("file.flush.mode", mode, "file.min.insync.replicas", "2")),
+                        new TreeSet<>(),
+                        false));
+            }
+        }
+
+        assertThat(eventLog.from(start, resource -> true))
+                .extracting(entry -> entry.text())
+                .containsExactly("all brokers: their files now have flush.mode=os", "topic orders: flush.mode=os");
+    }
+
     private BrokerRef ref(int id) {
         return image.brokers().get(new BrokerId(id)).ref();
     }
