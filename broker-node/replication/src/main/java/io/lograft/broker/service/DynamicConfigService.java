@@ -4,15 +4,18 @@ import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.ConnectionLimitSettings;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Serves admin requests that change the settings of running brokers and of groups. Errors are returned in the reply.
@@ -21,21 +24,28 @@ import java.util.concurrent.CompletableFuture;
 public final class DynamicConfigService {
     private final MetadataCommandSubmitter controller;
     private final SettingLimitChecker.OnExcess onExcess;
+    private final Function<MetadataCommand.AlterSettings, Optional<String>> faultWithFile;
 
+    /** Creates the service of a broker whose file has only defaults. */
     public DynamicConfigService(MetadataCommandSubmitter controller) {
-        this(controller, SettingLimitChecker.OnExcess.REFUSE);
+        this.controller = controller;
+        this.onExcess = SettingLimitChecker.OnExcess.REFUSE;
+        this.faultWithFile = change -> Optional.empty();
     }
 
-    public DynamicConfigService(MetadataCommandSubmitter controller, SettingLimitChecker.OnExcess onExcess) {
-        this.onExcess = onExcess;
+    public DynamicConfigService(
+            MetadataCommandSubmitter controller, EffectiveSettingResolver broker, Supplier<ClusterImage> image) {
         this.controller = controller;
+        this.onExcess = SettingLimitChecker.OnExcess.of(broker);
+        this.faultWithFile =
+                change -> ConnectionLimitSettings.lockOutWithFile(image.get(), change, broker::startedWith);
     }
 
     /** Changes settings. Those that are removed or set to an empty value return to their defaults. */
     public CompletableFuture<MetadataCommandReply> alter(
             SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         Optional<String> announced =
-                set.keySet().stream().filter(DynamicConfigService::isAnnounced).findFirst();
+                set.keySet().stream().filter(DynamicSettings::isAnnounced).findFirst();
         if (announced.isPresent()) {
             return CompletableFuture.completedFuture(MetadataCommandReply.refused(
                     ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
@@ -47,9 +57,14 @@ public final class DynamicConfigService {
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);
                     // Kafka's older call replaces all settings of a broker, and would remove those that it announced.
-                    change.removed().removeIf(DynamicConfigService::isAnnounced);
-                    return controller.submit(
-                            new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
+                    change.removed().removeIf(DynamicSettings::isAnnounced);
+                    var command =
+                            new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly);
+                    return faultWithFile
+                            .apply(command)
+                            .flatMap(DynamicConfigService::invalid)
+                            .map(CompletableFuture::completedFuture)
+                            .orElseGet(() -> controller.submit(command));
                 });
     }
 
@@ -77,12 +92,5 @@ public final class DynamicConfigService {
 
     private static Optional<MetadataCommandReply> invalid(String message) {
         return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, message));
-    }
-
-    private static boolean isAnnounced(String key) {
-        Setting<?> setting = SettingTable.ofBrokers().get(key);
-        return setting != null
-                ? setting.isAnnounced()
-                : DurabilityDefaults.ofFileKey(key).isPresent();
     }
 }

@@ -5,6 +5,7 @@ import static io.lograft.metadata.setting.RetentionSettingTable.CLEANUP_POLICY;
 import io.lograft.broker.service.policy.TopicPolicy.Violation;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.AlterTopicSettingsHandler;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -251,9 +252,8 @@ public final class TopicPolicyGuard {
     private Stream<Violation> altered(
             ClusterImage image, TopicImage topic, MetadataCommand.AlterTopic alter, TopicPolicy policy) {
         Map<String, String> before = topic.ownSettings();
-        Map<String, String> after = new HashMap<>(before);
-        after.keySet().removeAll(alter.remove());
-        after.putAll(alter.set());
+        Map<String, String> after =
+                AlterTopicSettingsHandler.altered(image, topic, alter).ownSettings();
         int replicaCount = shape(topic).fewestReplicas();
         return ofChangedValues(policy, values(image, before, replicaCount), values(image, after, replicaCount));
     }
