@@ -63,7 +63,7 @@ final class RestBatchBodyParser {
                 case "key" -> record.setKey(payload());
                 case "value" -> record.setValue(payload());
                 case "partition" -> request.setPartition((int) number(Integer.MAX_VALUE));
-                case "timestamp" -> record.setTimestampMs(RestTimestamps.toMillis(number(Long.MAX_VALUE)));
+                case "timestamp" -> record.setTimestampMs(number(Long.MAX_VALUE));
                 case "deliver_at" -> record.setDeliverAtMs(number(Long.MAX_VALUE));
                 case "headers" -> readHeaders(record);
                 default -> throw unknown("key, value, partition, headers, timestamp and deliver_at");

@@ -49,10 +49,7 @@ final class RestRawBodyParser {
         NewRecord.Builder record = request.getRecordBuilder();
         parameters.bytes("key").ifPresent(record::setKey);
         parameters.number("partition", 0, Integer.MAX_VALUE).map(Long::intValue).ifPresent(request::setPartition);
-        parameters
-                .number("timestamp", 0, Long.MAX_VALUE)
-                .map(RestTimestamps::toMillis)
-                .ifPresent(record::setTimestampMs);
+        parameters.number("timestamp", 0, Long.MAX_VALUE).ifPresent(record::setTimestampMs);
         parameters.number("deliver_at", 0, Long.MAX_VALUE).ifPresent(record::setDeliverAtMs);
         parameters.all("header").forEach(header -> record.addHeaders(header(header)));
         return request.build();

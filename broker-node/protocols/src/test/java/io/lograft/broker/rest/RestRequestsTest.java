@@ -112,16 +112,6 @@ final class RestRequestsTest {
     }
 
     @Test
-    void aTimestampIsReadInTheUnitThatFitsOurTime() {
-        for (String zeros : List.of("", "000", "000000", "000000000")) {
-            ask("POST /topics/t/records?timestamp=1700000000" + zeros, "x");
-            ask("POST /topics/t", quoted("{'records':[{'value':1,'timestamp':1700000000" + zeros + "}]}"), JSON);
-        }
-
-        assertThat(log.records).hasSize(8).allMatch(record -> record.getTimestampMs() == 1_700_000_000_000L);
-    }
-
-    @Test
     void eachLineIsARecordWhateverItsEnding() {
         ask("POST /topics/t/records?split=lines", "\uFEFFa\r\n\nb\nlast");
 
