@@ -89,6 +89,21 @@ class KafkaImageTest {
     }
 
     @Test
+    void aContainerIsUnhealthyBeforeItsScriptStartsTheBrokerAndAfterThatHasDied() throws Exception {
+        String script = """
+    check=/opt/lograft/image/health-check
+    docker run --rm --network none --user 0 "$0" \\
+      sh -c 'echo node.id=1 > /etc/kafka/server.properties; "$0"' $check 2> /dev/null || echo waiting
+    docker run --rm --network none -e 'START=lograft broker start --set flush.mode=never' "$0" \\
+      sh -c '$START; "$0"' $check 2> /dev/null || echo dead
+    """;
+        String image = TestImages.broker().toString();
+
+        assertThat(Shell.inRoot().run(LONG, "sh", "-ec", script, image).orFail())
+                .isEqualTo("waiting\ndead\n");
+    }
+
+    @Test
     void aCloneWithoutLinksAndModesGivesTheSameCommands(@TempDir Path clone) throws Exception {
         String script = """
     cp -R bin config docker "$0" && cd "$0"
