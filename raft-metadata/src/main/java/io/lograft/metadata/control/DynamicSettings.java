@@ -141,7 +141,7 @@ public final class DynamicSettings {
         if (setting == null) {
             return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
-        Optional<Feature> missing = featureOf(key).filter(feature -> !feature.isSupportedAt(version));
+        Optional<Feature> missing = missingFeature(key, version);
         if (missing.isPresent()) {
             return Optional.of(TopicNameAndConfigValidator.tooNew(
                     "this change of " + key, missing.get().version(), version));
@@ -156,6 +156,11 @@ public final class DynamicSettings {
         };
         return TopicNameAndConfigValidator.checkValue(key, setting, value, version)
                 .or(() -> TopicNameAndConfigValidator.checkVersion("this change of " + key, isNew, version));
+    }
+
+    /** Returns the feature that a change of this setting of a broker or group waits for at this version. */
+    public static Optional<Feature> missingFeature(String key, int metadataVersion) {
+        return featureOf(key).filter(feature -> !feature.isSupportedAt(metadataVersion));
     }
 
     /** Returns the feature that a setting belongs to, if it is newer than {@link Feature#EXTENDED_SETTINGS}. */

@@ -86,17 +86,27 @@ public final class TopicNameAndConfigValidator {
 
     private static Optional<MetadataCommandReply> checkKey(Setting<?> setting, int metadataVersion) {
         String name = "topic setting " + setting.topicKey();
-        if (setting.equals(RemoteStorageSettingTable.RESTORE_HOLD)
-                && !Feature.RESTORE_HOLDS.isSupportedAt(metadataVersion)) {
-            return Optional.of(tooNew(name, Feature.RESTORE_HOLDS.version(), metadataVersion));
+        return missingFeature(setting, metadataVersion)
+                .map(feature -> tooNew(name, feature.version(), metadataVersion))
+                .or(() -> checkVersion(name, setting.isNewInMetadata(), metadataVersion));
+    }
+
+    /**
+     * Returns the feature that a topic setting waits for at this version, if it is newer than
+     * {@link Feature#EXTENDED_SETTINGS}.
+     */
+    public static Optional<Feature> missingFeature(Setting<?> setting, int metadataVersion) {
+        return featureOf(setting).filter(feature -> !feature.isSupportedAt(metadataVersion));
+    }
+
+    private static Optional<Feature> featureOf(Setting<?> setting) {
+        if (setting.equals(RemoteStorageSettingTable.RESTORE_HOLD)) {
+            return Optional.of(Feature.RESTORE_HOLDS);
         }
-        if (KafkaCompatibilitySettingTable.isOfKafka44(setting.key())
-                && !Feature.KAFKA_4_4_SETTINGS.isSupportedAt(metadataVersion)) {
-            return Optional.of(tooNew(name, Feature.KAFKA_4_4_SETTINGS.version(), metadataVersion));
+        if (KafkaCompatibilitySettingTable.isOfKafka44(setting.key())) {
+            return Optional.of(Feature.KAFKA_4_4_SETTINGS);
         }
-        return (setting.section() == SettingSection.SCHEMAS && !Feature.SCHEMAS.isSupportedAt(metadataVersion))
-                ? Optional.of(tooNew(name, Feature.SCHEMAS.version(), metadataVersion))
-                : checkVersion(name, setting.isNewInMetadata(), metadataVersion);
+        return setting.section() == SettingSection.SCHEMAS ? Optional.of(Feature.SCHEMAS) : Optional.empty();
     }
 
     static MetadataCommandReply tooNew(String what, int neededVersion, int metadataVersion) {

@@ -13,6 +13,9 @@ import io.lograft.broker.service.EffectiveSettingResolver.Layered;
 import io.lograft.broker.service.EffectiveSettingResolver.Source;
 import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.broker.service.UserAclQuotaChangeService;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingType;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -105,14 +109,13 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
                 result.setConfigs(ofTopic(topic.get()));
             }
             case KafkaProtocolConstants.BROKER_CONFIG -> describeBroker(name, result);
-            case KafkaProtocolConstants.GROUP_CONFIG ->
-                result.setConfigs(configs(sources.groupLayers(cluster.image(), name)));
+            case KafkaProtocolConstants.GROUP_CONFIG -> result.setConfigs(ofGroup(name));
             default -> refuse(result, Errors.INVALID_REQUEST, UNSUPPORTED_TYPE_MESSAGE);
         }
     }
 
     List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
-        List<DescribeConfigsResourceResult> configs = configs(sources.topicLayers(cluster.image(), topic));
+        List<DescribeConfigsResourceResult> configs = topicConfigs(sources.topicLayers(cluster.image(), topic));
         // They count as defaults, because tools copy a topic's own settings to other clusters.
         MirrorStateAsTopicSettings.of(cluster.image(), topic.id())
                 .forEach((name, value) -> configs.add(new DescribeConfigsResourceResult()
@@ -126,7 +129,19 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
 
     /** Returns the configs that a new topic with these overrides would have, for a validate-only request. */
     List<DescribeConfigsResourceResult> ofNewTopic(Map<String, String> own) {
-        return configs(sources.newTopicLayers(cluster.image(), own));
+        return topicConfigs(sources.newTopicLayers(cluster.image(), own));
+    }
+
+    private List<DescribeConfigsResourceResult> topicConfigs(List<Layered> settings) {
+        int version = cluster.image().metadataVersion();
+        return configs(settings, layered -> TopicNameAndConfigValidator.missingFeature(layered.setting(), version));
+    }
+
+    private List<DescribeConfigsResourceResult> ofGroup(String name) {
+        int version = cluster.image().metadataVersion();
+        return configs(
+                sources.groupLayers(cluster.image(), name),
+                layered -> DynamicSettings.missingFeature(layered.name(), version));
     }
 
     private void describeBroker(String name, DescribeConfigsResult result) {
@@ -154,9 +169,13 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
         result.setErrorCode(error.code()).setErrorMessage(message);
     }
 
-    private static List<DescribeConfigsResourceResult> configs(List<Layered> settings) {
-        return new ArrayList<>(
-                settings.stream().map(DescribeConfigsHandler::config).toList());
+    /** Leaves out the settings that wait for a later metadata version, because tools send back all that they see. */
+    private static List<DescribeConfigsResourceResult> configs(
+            List<Layered> settings, Function<Layered, Optional<Feature>> missingFeature) {
+        return new ArrayList<>(settings.stream()
+                .filter(layered -> missingFeature.apply(layered).isEmpty())
+                .map(DescribeConfigsHandler::config)
+                .toList());
     }
 
     private static DescribeConfigsResourceResult config(Layered layered) {
