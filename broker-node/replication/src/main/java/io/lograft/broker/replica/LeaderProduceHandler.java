@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * partition loop.
  */
 final class LeaderProduceHandler {
+    /** Far below a producer's request timeout, after which it would retry and so write its records twice. */
+    private static final long READABLE_WAIT_MAX_MS = 1_000;
+
     private final ReadOnlyReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
@@ -154,8 +157,9 @@ final class LeaderProduceHandler {
         effects.add(new ReplicaEffect.Append(event.requestId(), baseOffset, leaderEpoch));
         if (event.acks() == RequiredAcks.ALL) {
             pending.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
-        } else if (event.acks() == RequiredAcks.LEADER && commitsAlone()) {
-            unreadable.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
+        } else if (event.acks() == RequiredAcks.LEADER_READABLE && commitsAlone()) {
+            long deadlineMs = Math.min(event.deadlineMs(), nowMs + READABLE_WAIT_MAX_MS);
+            unreadable.add(new Pending(event.requestId(), baseOffset, nextOffset, deadlineMs, false));
         } else {
             // The batch is in the log by the time this effect runs, although the log does not show it yet.
             acknowledge(event.requestId(), baseOffset, 1, 0, false, effects);

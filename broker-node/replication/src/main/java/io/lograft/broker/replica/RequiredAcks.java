@@ -4,8 +4,10 @@ package io.lograft.broker.replica;
 public enum RequiredAcks {
     /** Once it is committed. */
     ALL,
-    /** Once it is in the leader's log. A leader that commits alone first waits for that commit, while it can. */
+    /** Once it is in the leader's log. */
     LEADER,
+    /** Kafka's acks=1. It is like {@link #LEADER}, but a leader that commits alone briefly waits for that commit. */
+    LEADER_READABLE,
     /** Once it is in the leader's log, but the shell responds only if the batch is refused. */
     NONE
 }

@@ -14,7 +14,7 @@ final class LeaderProduceHandlerTest {
     @Test
     void aLeaderThatCommitsAloneAnswersOnceTheRecordCanBeRead() {
         leadAlone(1);
-        long request = f.produce(2, RequiredAcks.LEADER);
+        long request = f.produce(2, RequiredAcks.LEADER_READABLE);
         assertThat(isAnswered(request)).isFalse();
 
         f.flush();
@@ -26,23 +26,45 @@ final class LeaderProduceHandlerTest {
     @Test
     void noAnswerWaitsForOtherReplicas() {
         f.leading();
-        assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER))).isTrue();
+        assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER_READABLE))).isTrue();
 
         f.metadata(f.configuration(1, 1, 2, 1));
+        assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER_READABLE))).isTrue();
+    }
+
+    /** The gRPC stream guards only batches with acks=all against a stalled partition. */
+    @Test
+    void theAcksLeaderOfTheSdkNeverWaits() {
+        leadAlone(1);
+
         assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER))).isTrue();
+    }
+
+    @Test
+    void theWaitEndsLongBeforeTheProducerRetries() {
+        leadAlone(1);
+        long request = f.produce(1, RequiredAcks.LEADER_READABLE);
+        f.nowMs += 999;
+        f.turn(ReplicaEvent.Tick.INSTANCE);
+        assertThat(isAnswered(request)).isFalse();
+
+        f.nowMs += 1;
+        f.turn(ReplicaEvent.Tick.INSTANCE);
+
+        assertThat(isAnswered(request)).isTrue();
     }
 
     @Test
     void aWaitThatEndsWithoutTheCommitIsNoFailure() {
         leadAlone(1);
-        long timedOut = f.produce(1, RequiredAcks.LEADER);
+        long timedOut = f.produce(1, RequiredAcks.LEADER_READABLE);
         f.nowMs += 30_000;
         f.turn(ReplicaEvent.Tick.INSTANCE);
         assertThat(isAnswered(timedOut)).isTrue();
-        long belowMinimum = f.produce(1, RequiredAcks.LEADER);
+        long belowMinimum = f.produce(1, RequiredAcks.LEADER_READABLE);
         f.metadata(f.configuration(1, 1, 2, 1));
         leadAlone(3);
-        long deposed = f.produce(1, RequiredAcks.LEADER);
+        long deposed = f.produce(1, RequiredAcks.LEADER_READABLE);
         f.metadata(f.configuration(2, 2, 4, 2));
 
         for (long request : new long[] {timedOut, belowMinimum, deposed}) {
@@ -54,12 +76,12 @@ final class LeaderProduceHandlerTest {
     @Test
     void atTheLimitOfWaitingRequestsTheEarlierOnesAreAcknowledged() {
         leadAlone(1);
-        List<Long> earlier = Stream.generate(() -> f.produce(1, RequiredAcks.LEADER))
+        List<Long> earlier = Stream.generate(() -> f.produce(1, RequiredAcks.LEADER_READABLE))
                 .limit(ReplicaFixture.SETTINGS.pendingRequestsMax())
                 .toList();
         assertThat(earlier).noneMatch(this::isAnswered);
 
-        long latest = f.produce(1, RequiredAcks.LEADER);
+        long latest = f.produce(1, RequiredAcks.LEADER_READABLE);
 
         assertThat(earlier).map(f::outcome).allMatch(ProduceOutcome.Acknowledged.class::isInstance);
         assertThat(isAnswered(latest)).isFalse();
@@ -69,8 +91,8 @@ final class LeaderProduceHandlerTest {
     void aFailedAppendIsAnsweredOnce() {
         leadAlone(1);
         f.nextAppendFailure = new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "no room");
-        long failed = f.produce(1, RequiredAcks.LEADER);
-        f.produce(1, RequiredAcks.LEADER);
+        long failed = f.produce(1, RequiredAcks.LEADER_READABLE);
+        f.produce(1, RequiredAcks.LEADER_READABLE);
         f.flush();
 
         assertThat(f.effects)

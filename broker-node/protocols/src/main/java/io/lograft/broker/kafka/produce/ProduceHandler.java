@@ -163,7 +163,7 @@ public final class ProduceHandler implements KafkaRequestHandler {
     private static Optional<RequiredAcks> acks(short requested) {
         return switch (requested) {
             case ACKS_ALL -> Optional.of(RequiredAcks.ALL);
-            case 1 -> Optional.of(RequiredAcks.LEADER);
+            case 1 -> Optional.of(RequiredAcks.LEADER_READABLE);
             case 0 -> Optional.of(RequiredAcks.NONE);
             default -> Optional.empty();
         };

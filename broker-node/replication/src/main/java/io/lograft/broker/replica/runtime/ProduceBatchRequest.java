@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * @param batch a validated batch; the partition takes ownership, and writes the offset and epoch into it
  * @param header the batch's header, as sent
  * @param arrivedNs {@link System#nanoTime} when the batch arrived
- * @param timeoutMs how long to wait for acks=all
+ * @param timeoutMs how long to wait for the commit at most
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
  * @param sequences the sequence information sent with the batch
  * @param atOffset the required offset of a batch copied from another log, which also keeps its timestamps;
