@@ -135,7 +135,7 @@ public final class DynamicSettings {
             return Optional.of(MetadataCommandReply.refused(
                     ErrorCode.INVALID_CONFIG, key + " can only be changed for all brokers"));
         }
-        Optional<Feature> missing = featureOf(key, setting).filter(feature -> !feature.isSupportedAt(version));
+        Optional<Feature> missing = missingFeature(setting, version);
         if (missing.isPresent()) {
             return Optional.of(TopicNameAndConfigValidator.tooNew(
                     "this change of " + key, missing.get().version(), version));
@@ -158,8 +158,14 @@ public final class DynamicSettings {
                 || setting.equals(RetentionSettingTable.DELETIONS_PAUSED);
     }
 
+    /** Returns the feature that a change of this setting of a broker or group waits for at this version. */
+    public static Optional<Feature> missingFeature(Setting<?> setting, int metadataVersion) {
+        return featureOf(setting).filter(feature -> !feature.isSupportedAt(metadataVersion));
+    }
+
     /** Returns the feature that a setting belongs to, if it is newer than {@link Feature#EXTENDED_SETTINGS}. */
-    private static Optional<Feature> featureOf(String key, Setting<?> setting) {
+    private static Optional<Feature> featureOf(Setting<?> setting) {
+        String key = setting.key();
         if (setting.change() == Setting.Change.AT_RUN_TIME_FROM_VERSION_8
                 || setting.change() == Setting.Change.FOR_ALL_BROKERS) {
             return Optional.of(Feature.SETTING_LAYERS);

@@ -68,7 +68,7 @@ final class RestBatchBodyParser {
                 case "value" ->
                     record.setValue(format == RestEmbeddedFormat.BINARY ? base64() : JsonBodies.bytesOf(json, body));
                 case "partition" -> request.setPartition((int) number(Integer.MAX_VALUE));
-                case "timestamp" -> record.setTimestampMs(RestTimestamps.toMillis(number(Long.MAX_VALUE)));
+                case "timestamp" -> record.setTimestampMs(number(Long.MAX_VALUE));
                 case "deliver_at" -> record.setDeliverAtMs(number(Long.MAX_VALUE));
                 case "headers" -> readHeaders(record);
                 default -> throw unknown("key, value, partition, headers, timestamp and deliver_at");
