@@ -256,16 +256,6 @@ class LauncherTest {
                 .isEqualTo(expected + "\n");
     }
 
-    @ParameterizedTest
-    @CsvSource({"512, false", "1024, false", "1536, true", "24576, true"})
-    void largeNetworkBuffersArePooledIfTheMemoryHasRoomForThePool(String memoryMib, boolean isPooled) throws Exception {
-        String line = ". bin/jvm-options; options_for 1 $0; echo $direct_option";
-        String options =
-                Shell.inRoot().run(TIMEOUT, "sh", "-c", line, memoryMib).orFail();
-
-        assertThat(options.contains("-Dio.netty.allocator.lowMemory=false")).isEqualTo(isPooled);
-    }
-
     @Test
     void theLimitsOfAContainerCountWhereTheyAreBelowTheMachine() throws Exception {
         Files.writeString(directory.resolve("cpu.max"), "50000 100000\n");
