@@ -1,5 +1,6 @@
 package io.lograft.it.operations;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
@@ -27,35 +28,51 @@ final class IdleMemoryTest {
     private static final long RETURNED_KIB_MIN = 64 << 10;
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(2).byLauncher("-XX:TieredStopAtLevel=1");
+    final ClusterProcesses brokers = new ClusterProcesses(3).byLauncher("-XX:TieredStopAtLevel=1");
 
     @Test
     void residentMemoryFallsOnceTheTrafficHasEnded(@TempDir Path root) throws Exception {
         brokers.surround(1, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx1g"));
         brokers.surround(2, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx2g"));
-        brokers.start(root);
+        brokers.surround(3, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx1g -XX:+DisableExplicitGC"));
+        // With the default timeouts, brokers on a busy machine would rightly refuse the pause.
+        brokers.start(
+                root,
+                "metadata.election.timeout.min.ms=10000",
+                "metadata.election.timeout.max.ms=12000",
+                "broker.session.timeout.ms=10000");
         assertThat(brokers.said(1)).contains("collected by Copy");
         assertThat(brokers.said(2)).contains("collected by G1");
 
         writeInBulk();
+        List<String> changesBefore = electionsAndFencings();
         Map<Integer, Long> busyKib = new HashMap<>();
         for (int id : brokers.ids()) {
             busyKib.put(id, residentKib(id));
         }
 
-        for (int id : brokers.ids()) {
+        for (int id : List.of(1, 2)) {
             Eventually.holds(
                     Duration.ofSeconds(90),
                     "broker " + id + " has collected, and is resident with much less than " + busyKib.get(id) + " KiB",
                     () -> brokers.said(id).contains("is idle and has collected its garbage")
                             && residentKib(id) < busyKib.get(id) - RETURNED_KIB_MIN);
         }
+        assertThat(brokers.said(3)).doesNotContain("this broker is idle");
+        assertThat(electionsAndFencings()).isNotEmpty().isEqualTo(changesBefore);
+    }
+
+    private List<String> electionsAndFencings() {
+        return brokers.ids().stream()
+                .flatMap(id -> brokers.said(id).lines())
+                .filter(line -> line.contains("is the controller of term") || line.contains(" fencing ["))
+                .toList();
     }
 
     /** The heaps must grow, because they cache the newest batches of each of these partitions. */
     private void writeInBulk() {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            cluster.admin().createTopic(NewTopic.of("bulk").withPartitions(48).withReplication(2));
+            cluster.admin().createTopic(NewTopic.of("bulk").withPartitions(48).withReplication(3));
             Producer producer = cluster.producer();
             byte[] value = new byte[RECORD_BYTES];
             for (int i = 0; i < RECORDS; i++) {

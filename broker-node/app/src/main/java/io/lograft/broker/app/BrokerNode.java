@@ -166,11 +166,14 @@ public final class BrokerNode implements AutoCloseable {
             node.controller.startHealthChecks(node.member.vitals()::latest, node::healthSettings);
             new BrokerIsolationMonitor(node.member).start();
             new HeapBudgetUpdater(node.config, node::image).start(node.metadataLoop);
-            new IdleMemoryReleaser(
-                            node.metrics::trafficBytes,
-                            node.config.heap(),
-                            node.partitions.reader().buffers())
-                    .start(node.systemThreads.loop("idle-memory", Clock.SYSTEM));
+            if (IdleMemoryReleaser.isEnabled()) {
+                new IdleMemoryReleaser(
+                                node.metrics::trafficBytes,
+                                node.partitions.reader().buffers(),
+                                node.config.metadata().timings().electionMinMs(),
+                                node.config.liveness().sessionTimeout().toMillis())
+                        .start(node.systemThreads.loop("idle-memory", Clock.SYSTEM));
+            }
             new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
             VoterPortChecker.checkRaftListener(node.config);
             node.kafka.reserve(

@@ -103,7 +103,7 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         return new Commits(commitTime.count(), commitTime.totalTime(TimeUnit.MILLISECONDS));
     }
 
-    /** Returns the bytes of all records that this broker has appended, or has sent to consumers. */
+    /** Returns the bytes of the records that this broker has appended, or that consumers have fetched. */
     public long trafficBytes() {
         return (long) (producedBytes.count() + replicatedBytes.count() + fetchedBytes.count());
     }

@@ -16,49 +16,75 @@ final class IdleMemoryPolicy {
     /** The collection stops all threads, so there must be hardly any records in {@link #IDLE_MS}. */
     static final long TRAFFIC_BYTES_MAX = 256L << 10;
 
-    /** The pause grows with the live objects, so there must be few. */
-    static final long CLIENT_BYTES_MAX = 64L << 20;
+    /** Other work, such as queues, copies for a new replica or compaction, shows in the CPU time of {@link #IDLE_MS}. */
+    static final long CPU_MS_MAX = IDLE_MS / 10;
 
     /**
      * One reading of a broker.
      *
-     * @param trafficBytes the bytes of all records that it has appended or sent since its start
+     * @param trafficBytes the bytes of records that it has appended, or has sent to consumers, since its start
+     * @param cpuMs the CPU time of its process
      * @param heldBytes the committed heap and the read cache
-     * @param clientBytes the heap that the state and the requests of clients take
+     * @param pauseMs how long a collection is expected to stop it
      */
-    record Usage(long trafficBytes, long heldBytes, long clientBytes) {}
+    record Usage(long trafficBytes, long cpuMs, long heldBytes, double pauseMs) {}
 
+    enum Decision {
+        WAIT,
+        /** The caller releases memory, and then reports {@link IdleMemoryPolicy#released}. */
+        RELEASE,
+        /** A release is due, but its pause would be too long. This is said once between two releases. */
+        REFUSE
+    }
+
+    private final long pauseMsMax;
     private long idleSinceMs;
-    private long trafficBytesBeforeIdle;
+    private Usage beforeIdle;
+    private boolean hasRefused;
 
     /** The least that the broker has held since its last release. */
     private long heldBytesMin;
 
-    IdleMemoryPolicy(long nowMs, Usage atStart) {
+    IdleMemoryPolicy(long pauseMsMax, long nowMs, Usage atStart) {
+        this.pauseMsMax = pauseMsMax;
         released(nowMs, atStart);
     }
 
-    /** Takes a reading, and returns whether to release memory now. The caller then reports {@link #released}. */
-    boolean tick(long nowMs, Usage usage) {
+    /** Returns the longest safe pause. Up to half of either timeout may have passed since the latest heartbeat. */
+    static long pauseMsMax(long electionMinMs, long sessionMs) {
+        return Math.min(electionMinMs, sessionMs) / 2;
+    }
+
+    Decision tick(long nowMs, Usage usage) {
         heldBytesMin = Math.min(heldBytesMin, usage.heldBytes());
-        if (usage.trafficBytes() - trafficBytesBeforeIdle > TRAFFIC_BYTES_MAX) {
+        if (usage.trafficBytes() - beforeIdle.trafficBytes() > TRAFFIC_BYTES_MAX
+                || usage.cpuMs() - beforeIdle.cpuMs() > CPU_MS_MAX) {
             beginIdleTime(nowMs, usage);
         }
         if (nowMs - idleSinceMs < IDLE_MS) {
-            return false;
+            return Decision.WAIT;
         }
         beginIdleTime(nowMs, usage);
-        return usage.heldBytes() - heldBytesMin >= GROWTH_BYTES_MIN && usage.clientBytes() <= CLIENT_BYTES_MAX;
+        if (usage.heldBytes() - heldBytesMin < GROWTH_BYTES_MIN) {
+            return Decision.WAIT;
+        }
+        if (usage.pauseMs() <= pauseMsMax) {
+            return Decision.RELEASE;
+        }
+        Decision decision = hasRefused ? Decision.WAIT : Decision.REFUSE;
+        hasRefused = true;
+        return decision;
     }
 
     /** Takes the reading after a release, from which the memory must grow before the next one. */
     void released(long nowMs, Usage usage) {
         heldBytesMin = usage.heldBytes();
+        hasRefused = false;
         beginIdleTime(nowMs, usage);
     }
 
     private void beginIdleTime(long nowMs, Usage usage) {
         idleSinceMs = nowMs;
-        trafficBytesBeforeIdle = usage.trafficBytes();
+        beforeIdle = usage;
     }
 }

@@ -1,8 +1,9 @@
 package io.lograft.broker.app.process;
 
-import io.lograft.broker.budget.HeapBudget;
+import com.sun.management.OperatingSystemMXBean;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.read.FetchBufferPool;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -18,17 +19,26 @@ public final class IdleMemoryReleaser {
     private static final Logger LOG = LoggerFactory.getLogger(IdleMemoryReleaser.class);
     private static final long TICK_MS = 1_000;
 
+    private final JvmHeapReader heap = new JvmHeapReader();
+    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final LongSupplier trafficBytes;
-    private final HeapBudget heap;
     private final FetchBufferPool readCache;
+    private final long pauseMsMax;
+    private final FullCollectionForecast forecast;
     private final IdleMemoryPolicy policy;
 
     /** Creates a releaser for a broker that has appended or sent {@code trafficBytes} of records since its start. */
-    public IdleMemoryReleaser(LongSupplier trafficBytes, HeapBudget heap, FetchBufferPool readCache) {
+    public IdleMemoryReleaser(LongSupplier trafficBytes, FetchBufferPool readCache, long electionMinMs, long sessionMs) {
         this.trafficBytes = trafficBytes;
-        this.heap = heap;
         this.readCache = readCache;
-        policy = new IdleMemoryPolicy(nowMs(), usage());
+        pauseMsMax = IdleMemoryPolicy.pauseMsMax(electionMinMs, sessionMs);
+        forecast = new FullCollectionForecast(JvmHeapReader.collectorCores(), heap.read(), trafficBytes.getAsLong());
+        policy = new IdleMemoryPolicy(pauseMsMax, nowMs(), usage());
+    }
+
+    /** Whether the operator and the JVM's options allow releases. Without a collection, dropped blocks would pile up. */
+    public static boolean isEnabled() {
+        return !Boolean.getBoolean("lograft.keep.idle.memory") && JvmHeapReader.canShrinkOnRequest();
     }
 
     public void start(EventLoop loop) {
@@ -36,26 +46,43 @@ public final class IdleMemoryReleaser {
     }
 
     private void tick() {
-        IdleMemoryPolicy.Usage before = usage();
-        if (!policy.tick(nowMs(), before)) {
-            return;
+        IdleMemoryPolicy.Usage usage = usage();
+        IdleMemoryPolicy.Decision decision = policy.tick(nowMs(), usage);
+        if (decision == IdleMemoryPolicy.Decision.RELEASE) {
+            release(usage);
+        } else if (decision == IdleMemoryPolicy.Decision.REFUSE) {
+            LOG.info(
+                    "this broker is idle but keeps its memory; collecting about {} MiB of live heap could stop it for {} ms, and the limit is {} ms",
+                    forecast.liveBytes() >> 20,
+                    Math.round(usage.pauseMs()),
+                    pauseMsMax);
         }
+    }
+
+    private void release(IdleMemoryPolicy.Usage before) {
         // The collection frees the blocks that the cache has dropped.
         readCache.dropUnusedBlocks();
+        long startMs = nowMs();
         System.gc();
+        long tookMs = nowMs() - startMs;
         IdleMemoryPolicy.Usage after = usage();
         policy.released(nowMs(), after);
         LOG.info(
-                "this broker is idle and has collected its garbage; its heap and read cache took {} MiB, and now take {} MiB",
+                "this broker is idle and has collected its garbage in {} ms, with {} ms expected; its heap and read cache took {} MiB, and now take {} MiB",
+                tookMs,
+                Math.round(before.pauseMs()),
                 before.heldBytes() >> 20,
                 after.heldBytes() >> 20);
     }
 
     private IdleMemoryPolicy.Usage usage() {
+        long traffic = trafficBytes.getAsLong();
+        forecast.observe(heap.read(), traffic);
         return new IdleMemoryPolicy.Usage(
-                trafficBytes.getAsLong(),
+                traffic,
+                TimeUnit.NANOSECONDS.toMillis(system.getProcessCpuTime()),
                 Runtime.getRuntime().totalMemory() + readCache.allocatedBytes(),
-                heap.categories().stream().mapToLong(heap::usedBytes).sum());
+                forecast.pauseMs());
     }
 
     private static long nowMs() {

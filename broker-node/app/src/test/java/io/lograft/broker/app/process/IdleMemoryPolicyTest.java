@@ -1,5 +1,6 @@
 package io.lograft.broker.app.process;
 
+import io.lograft.broker.app.process.IdleMemoryPolicy.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.app.process.IdleMemoryPolicy.Usage;
@@ -19,7 +20,10 @@ final class IdleMemoryPolicyTest {
     private long trafficBytes;
     private long heldBytes = 32 * MIB;
     private long heldBytesAfterRelease = 150 * MIB;
-    private long clientBytes;
+    private long cpuMs;
+    private long cpuMsPerSecond = 20;
+    private double pauseMs = 200;
+    private int refusals;
 
     @Test
     void memoryIsReleasedOnceAfterEachBurst() {
@@ -53,20 +57,39 @@ final class IdleMemoryPolicyTest {
     }
 
     @Test
-    void aHeapWithMuchStateIsNotStoppedUntilTheStateHasGone() {
+    void aPauseThatCouldCostAnElectionIsRefused() {
         start();
-        clientBytes = 300 * MIB;
+        pauseMs = 201;
         burst();
         run(600, 0);
         assertThat(releaseSeconds).isEmpty();
+        assertThat(refusals).isEqualTo(1);
 
-        clientBytes = MIB;
+        pauseMs = 100;
         run(20, 0);
         assertThat(releaseSeconds).hasSize(1);
     }
 
     @Test
-    void aHeapOfFixedSizeIsNotCollected() {
+    void aShortSessionLimitsThePauseToo() {
+        assertThat(IdleMemoryPolicy.pauseMsMax(10_000, 1_000)).isEqualTo(500);
+    }
+
+    @Test
+    void workWithoutCountedRecordsIsNeverStopped() {
+        start();
+        burst();
+        cpuMsPerSecond = 150;
+        run(600, 0);
+        assertThat(releaseSeconds).isEmpty();
+
+        cpuMsPerSecond = 20;
+        run(60, 0);
+        assertThat(releaseSeconds).hasSize(1);
+    }
+
+    @Test
+    void memoryThatHasNotGrownIsNotCollected() {
         heldBytes = 1_000 * MIB;
         start();
         burst();
@@ -91,7 +114,7 @@ final class IdleMemoryPolicyTest {
     }
 
     private void start() {
-        policy = new IdleMemoryPolicy(0, usage());
+        policy = new IdleMemoryPolicy(IdleMemoryPolicy.pauseMsMax(400, 3_000), 0, usage());
     }
 
     private void burst() {
@@ -103,7 +126,11 @@ final class IdleMemoryPolicyTest {
         for (int i = 0; i < seconds; i++) {
             second++;
             trafficBytes += bytesPerSecond;
-            if (policy.tick(second * 1_000L, usage())) {
+            cpuMs += cpuMsPerSecond;
+            Decision decision = policy.tick(second * 1_000L, usage());
+            if (decision == Decision.REFUSE) {
+                refusals++;
+            } else if (decision == Decision.RELEASE) {
                 releaseSeconds.add(second);
                 heldBytes = heldBytesAfterRelease;
                 policy.released(second * 1_000L, usage());
@@ -112,6 +139,6 @@ final class IdleMemoryPolicyTest {
     }
 
     private Usage usage() {
-        return new Usage(trafficBytes, heldBytes, clientBytes);
+        return new Usage(trafficBytes, cpuMs, heldBytes, pauseMs);
     }
 }
