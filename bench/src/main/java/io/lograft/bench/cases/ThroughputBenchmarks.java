@@ -94,13 +94,14 @@ final class ThroughputBenchmarks {
         trial.meter(() -> load.run(KIB_RECORDS_MAX, trial.options().time(4)));
     }
 
-    /** Measures the resident memory when the same number of records has been written and read, and after a rest. */
+    /** Measures the resident memory: its peak so far, after a fixed number of records, and after a rest. */
     static void memoryAfterBulk(BenchTrial trial) throws Exception {
         String topic = trial.newTopic(PARTITIONS, Map.of());
         int count = trial.options().scaled(trial.options().number("RECORDS", 750_000));
         MaxThroughputLoad.fill(trial.driver(), topic, BenchPayload.KIB, count);
         MaxThroughputLoad.read(trial.closeAtEnd(trial.driver().replay(topic, trial.newName())), count);
         List<Long> pids = trial.brokers().pids();
+        trial.figure(BenchSample.MEMORY_PEAK, BenchProcessUsage.memoryMib(pids, "VmHWM"));
         trial.figure("a broker's resident memory as the traffic ends, MiB", BenchProcessUsage.memoryMib(pids, "VmRSS"));
         Thread.sleep(trial.options().time(REST_SECONDS));
         trial.figure(BenchSample.MEMORY_AT_REST, BenchProcessUsage.memoryMib(pids, "VmRSS"));

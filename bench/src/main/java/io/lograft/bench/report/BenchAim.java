@@ -16,6 +16,7 @@ public record BenchAim(String caseName, String figure, String system, double rat
             new BenchAim("read 1 KiB, one group", BenchSample.BROKER_CPU, BenchSample.SDK, 1.4),
             new BenchAim("TLS, one writer and three groups", BenchSample.RATE, BenchSample.KAFKA_CLIENT, 2),
             new BenchAim("TLS, one writer and three groups", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.5),
+            new BenchAim("memory after bulk traffic", BenchSample.MEMORY_PEAK, BenchSample.KAFKA_CLIENT, 1.1),
             new BenchAim("memory after bulk traffic", BenchSample.MEMORY_AT_REST, BenchSample.KAFKA_CLIENT, 1.1));
 
     /** Returns a Markdown table with the median, minimum and maximum of the rounds' ratios for each aim. */

@@ -1,5 +1,6 @@
 package io.lograft.bench.report;
 
+import java.util.Map;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -31,11 +32,21 @@ record BenchHeadlineMetric(String text, String caseName, String figure) {
 
     private static final int ROUNDS_MIN = 3;
 
+    /** A fault can decide between the systems, so its figures are given even if the rounds allow no verdict. */
+    private static final Map<String, String> FAULT_SENTENCES = Map.of(
+            "kill-leader",
+            "After a leader was killed, writes paused for %s ms, and Kafka's for %s ms.",
+            "slow disk",
+            "With `flush.mode=commit`, p99 just after one disk turned slow was %s ms, and Kafka's was %s ms.",
+            "slow disk, quorum",
+            "With `flush.mode=quorum` and that disk, p99 was %s ms, and Kafka's was %s ms.");
+
     private enum Outcome {
         LOGRAFT("Lograft is ahead"),
         LEVEL("Neither is clearly ahead"),
         KAFKA("Kafka is ahead"),
         COLD("Not compared, for lack of three warm rounds"),
+        UNWATCHED("Not compared, because that run did not watch the JIT compilers"),
         UNKNOWN("Not measured");
 
         private final String words;
@@ -59,7 +70,22 @@ record BenchHeadlineMetric(String text, String caseName, String figure) {
                 list.append("- **" + outcome.words + ":** " + texts + ".\n");
             }
         }
-        return list.toString();
+        String faults = ALL.stream()
+                .flatMap(each -> each.faultSentence(results).stream())
+                .collect(Collectors.joining("\n"));
+        return list + (faults.isEmpty() ? "" : "\n" + faults + "\n");
+    }
+
+    private Optional<String> faultSentence(BenchResults results) {
+        Optional<String> kafka = median(results, BenchSample.KAFKA);
+        Optional<String> lograft = median(results, BenchSample.KAFKA_CLIENT);
+        return Optional.ofNullable(FAULT_SENTENCES.get(caseName))
+                .filter(any -> kafka.isPresent() && lograft.isPresent())
+                .map(sentence -> sentence.formatted(lograft.orElseThrow(), kafka.orElseThrow()));
+    }
+
+    private Optional<String> median(BenchResults results, String system) {
+        return results.of(caseName, system, figure).map(range -> BenchMedianMinMax.format(range.median()));
     }
 
     private Outcome outcome(BenchResults results) {
@@ -70,8 +96,12 @@ record BenchHeadlineMetric(String text, String caseName, String figure) {
         if (kafka.isEmpty() || lograft.isEmpty()) {
             return Outcome.UNKNOWN;
         }
-        if (!results.wasWarm(caseName, BenchSample.KAFKA)
-                || !results.wasWarm(caseName, BenchSample.KAFKA_CLIENT)
+        if (!results.wasWatched(caseName, BenchSample.KAFKA)
+                || !results.wasWatched(caseName, BenchSample.KAFKA_CLIENT)) {
+            return Outcome.UNWATCHED;
+        }
+        if (results.wasCompiling(caseName, BenchSample.KAFKA)
+                || results.wasCompiling(caseName, BenchSample.KAFKA_CLIENT)
                 || Math.min(kafka.get().rounds(), lograft.get().rounds()) < ROUNDS_MIN) {
             return Outcome.COLD;
         }

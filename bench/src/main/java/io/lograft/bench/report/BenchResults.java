@@ -19,7 +19,8 @@ public record BenchResults(List<BenchSample> samples) {
     private static final double COLD_SHARE = 2 * QUIET_SHARE;
 
     private static final String CASE_SEPARATOR = "; ";
-    private static final Set<String> MARKS = Set.of(BenchSample.BEHIND, BenchSample.COMPILING, BenchSample.FAILED);
+    private static final Set<String> MARKS =
+            Set.of(BenchSample.BEHIND, BenchSample.COMPILING, BenchSample.DISTURBED, BenchSample.FAILED);
 
     /** Returns the names of the cases with this prefix. */
     public List<String> cases(String prefix) {
@@ -93,9 +94,9 @@ public record BenchResults(List<BenchSample> samples) {
                 .isPresent();
     }
 
-    /** Whether the compilers were watched in this case, and no round was cold. */
-    boolean wasWarm(String caseName, String system) {
-        return of(caseName, system, BenchSample.COMPILING).isPresent() && !wasCompiling(caseName, system);
+    /** Whether the compilers were watched in this case. */
+    boolean wasWatched(String caseName, String system) {
+        return of(caseName, system, BenchSample.COMPILING).isPresent();
     }
 
     /** Returns the ratios of a system's figure to Kafka's, each of one round in which both were measured. */

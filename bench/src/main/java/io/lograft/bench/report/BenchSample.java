@@ -15,6 +15,7 @@ public record BenchSample(String caseName, String system, int round, String figu
     public static final String P99 = "p99, ms";
     public static final String LONGEST = "longest time until a record is read, ms";
     public static final String LONGEST_WRITE = "longest time until a write is acknowledged, ms";
+    public static final String MEMORY_PEAK = "a broker's peak resident memory, MiB";
     public static final String MEMORY_AT_REST = "a broker's resident memory after a rest, MiB";
 
     /** It is 1 in a round in which the system did not keep up with the rate, and otherwise 0. */
@@ -22,6 +23,9 @@ public record BenchSample(String caseName, String system, int round, String figu
 
     /** The share of the CPU time of brokers and client that their JIT compilers took. */
     public static final String COMPILING = "compiling";
+
+    /** A broker of the other system returned memory during the measurement, which takes CPU time. */
+    public static final String DISTURBED = "disturbed";
 
     /** The round ended with an error, or the run had no time left for it. */
     public static final String FAILED = "failed";

@@ -104,6 +104,10 @@ public final class BenchCaseRunner {
             double began = now();
             for (BenchmarkedSystem contender : List.copyOf(contenders)) {
                 Map<String, Double> figures = attempt(current, current.steps(), contender, "round " + (done + 1));
+                if (figures.containsKey(BenchSample.DISTURBED)) {
+                    // Idle brokers return their memory only once after each burst.
+                    figures = attempt(current, current.steps(), contender, "round " + (done + 1));
+                }
                 save(current, contender, done + 1, figures);
                 if (figures.containsKey(BenchSample.FAILED)) {
                     contenders.remove(contender);

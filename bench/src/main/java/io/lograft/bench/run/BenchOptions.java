@@ -57,7 +57,7 @@ public record BenchOptions(Map<String, String> variables) {
 
     /** Whether all systems are measured as the manual describes it, so that the results are fit for it. */
     public boolean isStandard() {
-        return Stream.of("WARM_UP", "RECORDS", "WINDOW", "RATES", "MODES", "PROFILE", "BASELINE", "CANDIDATE")
+        return Stream.of("WARM_UP", "RECORDS", "WINDOW", "RATES", "MODE", "MODES", "PROFILE", "BASELINE", "CANDIDATE")
                         .noneMatch(this::has)
                 && systems().size() == BenchmarkedSystem.values().length
                 && number("SCALE", 100) == 100;

@@ -37,6 +37,9 @@ public final class BenchTrial {
     /** Brokers delete a topic's files after they have responded, which must not affect the next trial. */
     private static final Duration DELETION = Duration.ofMillis(600);
 
+    /** An idle broker whose memory falls by this much has collected its garbage. */
+    private static final double RELEASE_MIB_MIN = 64;
+
     private final BenchEnvironment workbench;
     private final BenchOptions options;
     private final RunningBenchClusters clusters;
@@ -131,7 +134,7 @@ public final class BenchTrial {
     /** Creates a topic, which is deleted at the end of the trial. */
     public String newTopic(int partitions, Map<String, String> settings) throws Exception {
         String name = newName();
-        brokers().topics().create(name, partitions, settings);
+        createTopic(name, partitions, settings);
         ownTopics.add(name);
         return name;
     }
@@ -146,9 +149,18 @@ public final class BenchTrial {
             return existing.get();
         }
         String name = "shared-" + newName();
-        topics.create(name, partitions, settings);
+        createTopic(name, partitions, settings);
         filling.fill(name);
         return name;
+    }
+
+    private void createTopic(String name, int partitions, Map<String, String> settings) throws Exception {
+        Map<String, String> all = new HashMap<>();
+        if (options.has("MODE")) {
+            all.putAll(brokers().flushModeSettings(options.text("MODE", "")));
+        }
+        all.putAll(settings);
+        brokers().topics().create(name, partitions, all);
     }
 
     public void figure(String name, double value) {
@@ -169,6 +181,7 @@ public final class BenchTrial {
         if (profile.isPresent()) {
             profile.get().profiler().start(pids.getLast());
         }
+        Map<Long, Double> othersBefore = clusters.memoryOfOthers(contender);
         BenchProcessUsage brokersBefore = BenchProcessUsage.of(pids);
         BenchProcessUsage clientBefore = BenchProcessUsage.of(self);
         long startNs = System.nanoTime();
@@ -180,6 +193,7 @@ public final class BenchTrial {
         figure(BenchSample.BROKER_CPU, brokers.workMicros() / records);
         figure(BenchSample.CLIENT_CPU, client.workMicros() / records);
         figure(BenchSample.COMPILING, brokers.plus(client).compilingShare());
+        noteReleaseSince(othersBefore);
         if (profile.isPresent()) {
             profile.get().profiler().stop(pids.getLast(), profile.get().title());
         }
@@ -187,13 +201,22 @@ public final class BenchTrial {
 
     /** Notes how warm the client and the brokers are during a phase. A broker that ends in the phase does not count. */
     public <T> T watchCompilers(Callable<T> phase) throws Exception {
+        Map<Long, Double> othersBefore = clusters.memoryOfOthers(contender);
         Map<Long, BenchProcessUsage> before = usageByProcess();
         T result = phase.call();
         BenchProcessUsage all = usageByProcess().entrySet().stream()
                 .map(now -> now.getValue().since(before.getOrDefault(now.getKey(), BenchProcessUsage.NONE)))
                 .reduce(BenchProcessUsage.NONE, BenchProcessUsage::plus);
         figure(BenchSample.COMPILING, all.compilingShare());
+        noteReleaseSince(othersBefore);
         return result;
+    }
+
+    private void noteReleaseSince(Map<Long, Double> othersBefore) throws IOException {
+        if (clusters.memoryOfOthers(contender).entrySet().stream()
+                .anyMatch(now -> othersBefore.getOrDefault(now.getKey(), 0.0) - now.getValue() >= RELEASE_MIB_MIN)) {
+            figure(BenchSample.DISTURBED, 1);
+        }
     }
 
     private Map<Long, BenchProcessUsage> usageByProcess() throws Exception {

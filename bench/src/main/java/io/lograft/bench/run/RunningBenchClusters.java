@@ -1,5 +1,7 @@
 package io.lograft.bench.run;
 
+import io.lograft.bench.cluster.BenchProcessUsage;
+import java.util.HashMap;
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
@@ -51,6 +53,19 @@ final class RunningBenchClusters implements Closeable {
 
     List<BenchCluster> running() {
         return List.copyOf(running.values());
+    }
+
+    /** Returns the resident MiB of each broker of the system that the contender does not use. */
+    Map<Long, Double> memoryOfOthers(BenchmarkedSystem contender) throws IOException {
+        Map<Long, Double> memory = new HashMap<>();
+        for (Map.Entry<BenchmarkedSystem, BenchCluster> other : running.entrySet()) {
+            if (other.getKey() != owner(contender)) {
+                for (long pid : other.getValue().pids()) {
+                    memory.put(pid, BenchProcessUsage.memoryMib(List.of(pid), "VmRSS"));
+                }
+            }
+        }
+        return memory;
     }
 
     /** Whether the contender has warmed up with the brokers that run now. */

@@ -63,7 +63,11 @@ final class BenchHeadlineMetricTest {
         add("slow disk", BenchSample.P99, 10, 400);
         samples.removeIf(sample -> sample.caseName().equals("slow disk") && sample.round() == 3);
 
-        assertThat(summary()).contains("three warm rounds:** writing, p99 just after one disk turns slow.");
+        assertThat(summary())
+                .contains(
+                        "did not watch the JIT compilers:** writing.",
+                        "three warm rounds:** p99 just after one disk turns slow.",
+                        "p99 just after one disk turned slow was 400 ms, and Kafka's was 10.0 ms.");
     }
 
     @Test
