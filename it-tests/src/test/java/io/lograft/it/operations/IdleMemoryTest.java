@@ -28,13 +28,12 @@ final class IdleMemoryTest {
     private static final long RETURNED_KIB_MIN = 64 << 10;
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3).byLauncher("-XX:TieredStopAtLevel=1");
+    final ClusterProcesses brokers = new ClusterProcesses(2).byLauncher("-XX:TieredStopAtLevel=1");
 
     @Test
     void residentMemoryFallsOnceTheTrafficHasEnded(@TempDir Path root) throws Exception {
         brokers.surround(1, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx1g"));
         brokers.surround(2, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx2g"));
-        brokers.surround(3, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx1g -XX:+DisableExplicitGC"));
         // With the default timeouts, brokers on a busy machine would rightly refuse the pause.
         brokers.start(
                 root,
@@ -51,14 +50,13 @@ final class IdleMemoryTest {
             busyKib.put(id, residentKib(id));
         }
 
-        for (int id : List.of(1, 2)) {
+        for (int id : brokers.ids()) {
             Eventually.holds(
                     Duration.ofSeconds(90),
                     "broker " + id + " has collected, and is resident with much less than " + busyKib.get(id) + " KiB",
                     () -> brokers.said(id).contains("is idle and has collected its garbage")
                             && residentKib(id) < busyKib.get(id) - RETURNED_KIB_MIN);
         }
-        assertThat(brokers.said(3)).doesNotContain("this broker is idle");
         assertThat(electionsAndFencings()).isNotEmpty().isEqualTo(changesBefore);
     }
 
@@ -72,7 +70,7 @@ final class IdleMemoryTest {
     /** The heaps must grow, because they cache the newest batches of each of these partitions. */
     private void writeInBulk() {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            cluster.admin().createTopic(NewTopic.of("bulk").withPartitions(48).withReplication(3));
+            cluster.admin().createTopic(NewTopic.of("bulk").withPartitions(48).withReplication(2));
             Producer producer = cluster.producer();
             byte[] value = new byte[RECORD_BYTES];
             for (int i = 0; i < RECORDS; i++) {

@@ -13,7 +13,7 @@ final class FullCollectionForecast {
     private static final double MS_PER_MIB = 4;
 
     /** State grows in small steps, also beside heavy traffic. So only a larger step can be put down to records. */
-    private static final long RECORDS_STEP_BYTES_MIN = 16L << 20;
+    private static final long RECORDS_STEP_BYTES_MIN = 2L << 20;
 
     /** The duration of a full collection, and the heap that it left. */
     record Pause(long ms, long liveBytes) {}
