@@ -62,8 +62,11 @@ final class FullCollectionForecast {
 
     /** A smaller live heap does not shorten the forecast, because a pause can also be long for lack of CPU time. */
     double pauseMs() {
-        return previous.latestPause()
+        double assumedMs = (liveBytes >> 20) * MS_PER_MIB / collectorCores;
+        double expectedMs = previous.latestPause()
                 .map(pause -> pause.ms() * Math.max(1, liveBytes / (double) Math.max(1, pause.liveBytes())))
-                .orElse((liveBytes >> 20) * MS_PER_MIB / collectorCores);
+                .orElse(assumedMs);
+        // A short collection can fit into one period of a CPU quota, and then says nothing about a longer one.
+        return collectorCores < 1 ? Math.max(assumedMs, expectedMs) : expectedMs;
     }
 }

@@ -57,6 +57,13 @@ final class FullCollectionForecastTest {
                 .isEqualTo(4 * forecast.pauseMs());
     }
 
+    @Test
+    void aShortPauseProvesNothingWithinAQuota() {
+        Heap heap = new Heap(30 * MIB, 30 * MIB, Optional.of(new Pause(20, 30 * MIB)));
+
+        assertThat(new FullCollectionForecast(0.25, heap, 0).pauseMs()).isEqualTo(480);
+    }
+
     private static Heap untimed(long survivingMib, long markedMib) {
         return new Heap(survivingMib * MIB, markedMib * MIB, Optional.empty());
     }
