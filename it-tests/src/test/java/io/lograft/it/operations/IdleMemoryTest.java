@@ -1,5 +1,6 @@
 package io.lograft.it.operations;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
@@ -33,11 +34,17 @@ final class IdleMemoryTest {
     void residentMemoryFallsOnceTheTrafficHasEnded(@TempDir Path root) throws Exception {
         brokers.surround(1, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx1g"));
         brokers.surround(2, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx2g"));
-        brokers.start(root);
+        // With the default timeouts, brokers on a busy machine would rightly refuse the pause.
+        brokers.start(
+                root,
+                "metadata.election.timeout.min.ms=10000",
+                "metadata.election.timeout.max.ms=12000",
+                "broker.session.timeout.ms=10000");
         assertThat(brokers.said(1)).contains("collected by Copy");
         assertThat(brokers.said(2)).contains("collected by G1");
 
         writeInBulk();
+        List<String> changesBefore = electionsAndFencings();
         Map<Integer, Long> busyKib = new HashMap<>();
         for (int id : brokers.ids()) {
             busyKib.put(id, residentKib(id));
@@ -50,6 +57,14 @@ final class IdleMemoryTest {
                     () -> brokers.said(id).contains("is idle and has collected its garbage")
                             && residentKib(id) < busyKib.get(id) - RETURNED_KIB_MIN);
         }
+        assertThat(electionsAndFencings()).isNotEmpty().isEqualTo(changesBefore);
+    }
+
+    private List<String> electionsAndFencings() {
+        return brokers.ids().stream()
+                .flatMap(id -> brokers.said(id).lines())
+                .filter(line -> line.contains("is the controller of term") || line.contains(" fencing ["))
+                .toList();
     }
 
     /** The heaps must grow, because they cache the newest batches of each of these partitions. */
