@@ -190,4 +190,17 @@ class CodecTest {
             }
         }
     }
+
+    @Test
+    void gzipReadsAnyNumberOfEmptyMembers() throws IOException {
+        byte[] empty = compress(Compression.GZIP, new byte[0], 1);
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        for (int member = 0; member < 200_000; member++) {
+            packed.write(empty);
+        }
+        packed.write(compress(Compression.GZIP, new byte[] {7}, 1));
+        packed.write(empty);
+
+        assertThat(decompress(Compression.GZIP, packed.toByteArray(), 10)).containsExactly(7);
+    }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.zip.Deflater;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** The gzip codec (RFC 1952) for record batches. It has zlib's levels, where -1 selects zlib's default. */
@@ -38,7 +37,7 @@ public final class GzipCodec implements Codec {
 
     @Override
     public InputStream reader(byte[] bytes, int position, int size) throws IOException {
-        return new GZIPInputStream(new ByteArrayInputStream(bytes, position, size), BUFFER_BYTES);
+        return new IterativeGzipInputStream(new ByteArrayInputStream(bytes, position, size), BUFFER_BYTES);
     }
 
     private static final class LeveledOutput extends GZIPOutputStream {

@@ -6,13 +6,13 @@ import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.record.codec.IterativeGzipInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
@@ -47,7 +47,7 @@ record HttpBodyDecompressor(
 
     private static InputStream open(String coding, InputStream compressed) throws IOException {
         return switch (coding) {
-            case "gzip", "x-gzip" -> new GZIPInputStream(compressed, PIECE_BYTES);
+            case "gzip", "x-gzip" -> new IterativeGzipInputStream(compressed, PIECE_BYTES);
             case "deflate" -> new InflaterInputStream(compressed);
             default -> {
                 Failure unknown =

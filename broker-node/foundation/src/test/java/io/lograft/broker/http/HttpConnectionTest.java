@@ -262,6 +262,19 @@ final class HttpConnectionTest {
     }
 
     @Test
+    void aGzipBodyMayHaveAnyNumberOfEmptyMembers() throws IOException {
+        routes.takingBodiesUpTo(8 << 20, TenantFairSharePool.withShare(8 << 20));
+        reconnect();
+        byte[] empty = gzip("");
+        ByteArrayOutputStream members = new ByteArrayOutputStream();
+        for (int member = 0; member < 200_000; member++) {
+            members.write(empty);
+        }
+
+        assertThat(postEncoded("gzip", members.toByteArray(), gzip("a"))).endsWith("body a\n");
+    }
+
+    @Test
     void aBodyIsNeverPassedOnInAnEncodingThatWasNotUndone() throws IOException {
         ByteArrayOutputStream deflated = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(deflated)) {
