@@ -119,6 +119,10 @@ class PlainHttpTest {
         curl(2).post(path + "&schema=absent", body).assertIs(404, "UNKNOWN_SCHEMA");
         curl(2).post(path + "&schema=cups-value@1", body).assertIs(400, "record 1: its value does not fit");
         curl(3).post(path + "&schema=cups-value&on_error=skip", body).assertIs(200, "\"skipped\":1", "\"offset\":0");
+
+        Path proto = Files.writeString(directory.resolve("cup.proto"), "syntax = \"proto3\"; message Cup {}");
+        operator.runs("schema register cup " + proto + " --type protobuf");
+        curl(1).post(path + "&schema=cup&message_type=Mug&on_error=skip", "{}").assertIs(400, "no message type 'Mug'");
     }
 
     /** The lines have 20 MB, so they fit no single request, and one is larger than the topic allows. */

@@ -5,10 +5,8 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.api.access.InProcessGrpcInvoker;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.http.HttpApi;
 import io.lograft.broker.http.HttpCall;
 import io.lograft.broker.http.HttpFailures;
@@ -124,8 +122,7 @@ public final class RestApi implements HttpApi {
         CallerIdentity who = call.caller().identity();
         String clientId = call.caller().clientId();
         ConnectionMeters connection = new ConnectionMeters(authorizer.clients(), ClientUsageKey.REST, who.host(), 0);
-        Tenant tenant = Tenant.of(who);
-        try (TenantFairSharePool.Lease memory = budgets.queuedRequests().lease(tenant)) {
+        try (RestRequestMemory memory = new RestRequestMemory(budgets, Tenant.of(who))) {
             connection.setSoftware(
                     ClientSoftware.ofUserAgent(request.header("User-Agent").orElse("")));
             ClientConnectionUsageMeter meter = connection.of(who.name(), clientId);
@@ -136,14 +133,7 @@ public final class RestApi implements HttpApi {
                     new RestParameters(route, request.parameters()),
                     new Caller(authorizer, who, clientId, route.label(), false, meter),
                     services,
-                    bytes -> {
-                        if (!memory.tryTake(bytes)) {
-                            throw new RequestFailedException(budgets.refusals()
-                                    .refuse(
-                                            BrokerOverloadLimit.QUEUED_REQUESTS,
-                                            "too many requests of " + tenant + " wait at this broker"));
-                        }
-                    });
+                    memory::take);
             WebResponse response = dispatch(route, context);
             meter.sent(response.body().length());
             return response;

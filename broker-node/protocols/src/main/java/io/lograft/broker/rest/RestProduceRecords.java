@@ -35,6 +35,7 @@ final class RestProduceRecords {
 
     private final String topic;
     private final OnError onError;
+    private final Optional<RestTimestampUnit> unit;
     private final IntConsumer memory;
     private final List<PublishOneRequest> records = new ArrayList<>();
 
@@ -45,9 +46,10 @@ final class RestProduceRecords {
     private int itemCount;
 
     /** {@code memory} takes so many more bytes, or throws {@link RequestFailedException}. */
-    RestProduceRecords(String topic, OnError onError, IntConsumer memory) {
+    RestProduceRecords(String topic, OnError onError, Optional<RestTimestampUnit> unit, IntConsumer memory) {
         this.topic = topic;
         this.onError = onError;
+        this.unit = unit;
         this.memory = memory;
     }
 
@@ -69,6 +71,7 @@ final class RestProduceRecords {
             throw HttpFailures.refusal(413, "a request may have " + ITEMS_MAX + " records and headers together");
         }
         memory.accept((1 + headerCount) * ITEM_BYTES);
+        unit.ifPresent(given -> given.convert(record.getRecordBuilder()));
         records.add(record.setTopic(topic).build());
         refusals.add(null);
     }
@@ -109,6 +112,16 @@ final class RestProduceRecords {
         return IntStream.range(0, size())
                 .filter(index -> refusals.get(index) == null)
                 .toArray();
+    }
+
+    /** Returns a warning if the request names no unit, and a record's time seems to be in seconds. */
+    Optional<String> timeWarning() {
+        return IntStream.range(0, unit.isPresent() ? 0 : size())
+                .filter(index -> RestTimestampUnit.looksLikeSeconds(get(index).getRecord().getTimestampMs())
+                        || RestTimestampUnit.looksLikeSeconds(get(index).getRecord().getDeliverAtMs()))
+                .mapToObj(index -> "record " + index + " has a time that looks like seconds, but was read as "
+                        + "milliseconds, so it is before 1974; add timestamp_unit=s to the address")
+                .findFirst();
     }
 
     /** Returns one entry for each refused record. */

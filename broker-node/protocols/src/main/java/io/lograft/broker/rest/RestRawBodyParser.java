@@ -11,7 +11,9 @@ import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +32,9 @@ final class RestRawBodyParser {
                     "1f8b08", "28b52ffd", "04224d18", "fd377a585a00", "504b0304", "ff060000734e", "fffe", "feff")
             .map(ByteString::fromHex)
             .toList();
+
+    private static final String NOT_LINES_MESSAGE =
+            "the body is compressed or UTF-16, not lines of text; send a .gz file with Content-Encoding: gzip";
 
     /** The values of the parameter {@code split}. */
     private enum Split {
@@ -52,7 +57,7 @@ final class RestRawBodyParser {
         if (batch.isPresent()) {
             RestBatchBodyParser.read(text, batch.get(), shared, records);
         } else if (split == Split.LINES) {
-            readLines(text, type, shared, records);
+            readLines(text, asked == Split.AUTO, shared, records);
         } else if (split == Split.ELEMENTS) {
             JsonBodies.readElements(text, element -> records.add(withValue(shared, element)));
         } else {
@@ -73,15 +78,17 @@ final class RestRawBodyParser {
         return JSON_TYPE.matcher(mediaType).matches() ? Split.ELEMENTS : Split.NONE;
     }
 
-    private static void readLines(ByteString body, String type, PublishOneRequest shared, RestProduceRecords records) {
+    /**
+     * With {@code split=lines} a blank line is a record, as in version 0.5.0. Otherwise a request that is repeated during an
+     * upgrade would get other sequence numbers, and lose records as duplicates.
+     */
+    private static void readLines(
+            ByteString body, boolean ignoresBlank, PublishOneRequest shared, RestProduceRecords records) {
         boolean isBinary = NOT_LINES.stream().anyMatch(body::startsWith);
         // One such line at the beginning of a batch must not stop a shipper, so only the binary lines are then refused.
         if (isBinary && !records.skipsRefused()) {
-            throw HttpFailures.refusal(
-                    415,
-                    "the body is compressed or UTF-16, not lines of text; send a .gz file with Content-Encoding: gzip");
+            throw HttpFailures.refusal(415, NOT_LINES_MESSAGE);
         }
-        boolean ignoresBlank = JSON_LINES_TYPE.matcher(type).matches();
         ByteString.ByteIterator bytes = body.iterator();
         for (int start = 0; start < body.size(); ) {
             int end = start;
@@ -96,7 +103,7 @@ final class RestRawBodyParser {
             }
             records.add(withValue(shared, line));
             if (isBinary && (!line.isValidUtf8() || line.toStringUtf8().indexOf(0) >= 0)) {
-                records.refuse(records.size() - 1, new Failure(ErrorCode.INVALID_REQUEST, "it is not a line of text"));
+                records.refuse(records.size() - 1, new Failure(ErrorCode.INVALID_REQUEST, NOT_LINES_MESSAGE));
             }
         }
     }
@@ -118,7 +125,10 @@ final class RestRawBodyParser {
         parameters.number("timestamp", 0, Long.MAX_VALUE).ifPresent(record::setTimestampMs);
         parameters.number("deliver_at", 0, Long.MAX_VALUE).ifPresent(record::setDeliverAtMs);
         parameters.all("header").forEach(header -> record.addHeaders(header(header)));
-        record.addAllHeaders(RestKeptHeaders.of(posted, parameters));
+        Set<String> given = record.getHeadersList().stream().map(Header::getKey).collect(Collectors.toSet());
+        RestKeptHeaders.of(posted, parameters).stream()
+                .filter(kept -> !given.contains(kept.getKey()))
+                .forEach(record::addHeaders);
         return request.build();
     }
 

@@ -3,6 +3,7 @@ package io.lograft.broker.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
@@ -53,7 +54,7 @@ record RestRecordWriter(String producer, long firstSequence) {
         PublishResponse[] results = new PublishResponse[records.size()];
         List<RestErrorException> failures = new ArrayList<>();
         for (int at = 0; at < sent.length; at++) {
-            PublishResponse result = answers.get(at);
+            PublishResponse result = withClockFault(answers.get(at), records.get(sent[at]));
             results[sent[at]] = result;
             if (result.hasFailure() && records.skipsRefused() && isOfRecord(refusal(result))) {
                 records.refuse(sent[at], refusal(result).failure());
@@ -91,6 +92,20 @@ record RestRecordWriter(String producer, long firstSequence) {
             batches.add(batch.build());
         }
         return batches;
+    }
+
+    /** A record without a timestamp gets this broker's time. If a leader refuses that, another broker can write it. */
+    private static PublishResponse withClockFault(PublishResponse result, PublishOneRequest sent) {
+        if (!result.hasFailure()
+                || refusal(result).code() != ErrorCode.INVALID_TIMESTAMP
+                || sent.getRecord().getTimestampMs() != 0) {
+            return result;
+        }
+        Failure ofBroker = refusal(result)
+                .failure()
+                .withCode(ErrorCode.UNAVAILABLE)
+                .withPrefix("this broker's clock differs from the cluster's: ");
+        return result.toBuilder().setFailure(ErrorCodes.failure(ofBroker)).build();
     }
 
     /** A leader may refuse a record that has passed the validation here, if its settings or its clock differ. */
@@ -141,6 +156,10 @@ record RestRecordWriter(String producer, long firstSequence) {
             if (!skipped.isEmpty()) {
                 json.writeStringField("skip_reason", skipped.getFirst().message());
             }
+        }
+        Optional<String> warning = records.timeWarning();
+        if (warning.isPresent()) {
+            json.writeStringField("warning", warning.get());
         }
     }
 

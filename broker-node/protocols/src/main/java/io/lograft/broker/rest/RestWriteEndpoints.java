@@ -17,6 +17,7 @@ import io.lograft.proto.v1.PublishOneRequest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The REST endpoints that write records. The whole body is read, encoded and validated before its first record is
@@ -25,7 +26,13 @@ import java.util.function.Consumer;
 public record RestWriteEndpoints(
         RestRecordValidator validator, RestSchemaEncoders encoders, RestSkippedRecordCounter skipped) {
     /** The parameters of every route that writes. */
-    static final String PARAMETERS = "producer sequence on_error schema key_schema message_type";
+    static final String PARAMETERS = "producer sequence on_error schema key_schema message_type timestamp_unit";
+
+    /** The largest key or value that is encoded by a schema. The work on it fits a user's share of the smallest heap. */
+    private static final int ENCODED_JSON_BYTES_MAX = 512 << 10;
+
+    /** The encoders build a tree, in which the three bytes of an empty object in an array take about 120. */
+    private static final int HEAP_PER_JSON_BYTE = 40;
 
     WebResponse batch(RestRequestContext call) {
         WebRequest request = call.request();
@@ -58,6 +65,7 @@ public record RestWriteEndpoints(
                 call.parameters()
                         .choice("on_error", RestProduceRecords.OnError.class)
                         .orElse(RestProduceRecords.OnError.FAIL),
+                call.parameters().choice("timestamp_unit", RestTimestampUnit.class),
                 call.memory());
         authorize(call);
         WebResponse response;
@@ -98,6 +106,9 @@ public record RestWriteEndpoints(
                 given.text("schema").map(schema -> encoders.of(call.caller(), schema, typeName));
         if (keys.isPresent() || values.isPresent()) {
             timer.run(() -> {
+                int largestKey = keys.isPresent() ? refuseLarge(records, "key", NewRecord::getKey) : 0;
+                int largestValue = values.isPresent() ? refuseLarge(records, "value", NewRecord::getValue) : 0;
+                call.memory().accept(HEAP_PER_JSON_BYTE * Math.max(largestKey, largestValue));
                 for (int index : records.accepted()) {
                     try {
                         records.replace(index, encoded(records.get(index), keys, values));
@@ -107,6 +118,22 @@ public record RestWriteEndpoints(
                 }
             });
         }
+    }
+
+    /** Refuses the records in which this part is too large to encode. Returns its largest size in the others. */
+    private static int refuseLarge(RestProduceRecords records, String part, Function<NewRecord, ByteString> json) {
+        int largest = 0;
+        for (int index : records.accepted()) {
+            int size = json.apply(records.get(index).getRecord()).size();
+            if (size > ENCODED_JSON_BYTES_MAX) {
+                String why = "its " + part + " has " + size + " bytes, and a schema encodes at most "
+                        + ENCODED_JSON_BYTES_MAX;
+                records.refuse(index, new Failure(ErrorCode.RECORD_TOO_LARGE, why));
+            } else {
+                largest = Math.max(largest, size);
+            }
+        }
+        return largest;
     }
 
     /** A missing key and a tombstone stay as they are. */

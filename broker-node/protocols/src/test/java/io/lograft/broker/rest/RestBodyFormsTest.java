@@ -1,5 +1,6 @@
 package io.lograft.broker.rest;
 
+import io.lograft.proto.v1.PublishBatchRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -22,7 +23,7 @@ final class RestBodyFormsTest extends RestApiRig {
             auto     | application/x-ndjson                | [1]~~ ~{'b':2}~                   | [1]+{'b':2}
             auto     | application/vnd.kafka.json.v2+json  | {'records':[{'value':1},{'value':2}]} | 1+2
             auto     | text/plain                          | a~b                               | a~b
-            lines    | application/x-ndjson                | 1~~2~                             | 1+2
+            lines    | application/x-ndjson                | 1~~2~                             | 1++2
             lines    | application/json                    | [1,2]~~3                          | [1,2]++3
             none     | application/x-ndjson                | 1~2~                              | 1~2~
             none     | application/vnd.kafka.json.v2+json  | {'records':[]}                    | {'records':[]}
@@ -91,6 +92,45 @@ final class RestBodyFormsTest extends RestApiRig {
         ask(POST + "?split=auto", "[{},{}]", "Content-Type: application/cloudevents-batch+json");
         assertThat(lastHeaders()).containsExactly("content-type=application/cloudevents+json");
         assertThat(values()).hasSize(4);
+    }
+
+    @Test
+    void anAttributeThatTheAddressGivesIsNotAddedAgain() {
+        ask(POST + "?header=ce_type=own", "{}", "ce-specversion: 1.0", "ce-type: sent");
+
+        assertThat(lastHeaders()).containsExactly("ce_type=own", "ce_specversion=1.0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"s, 1700000000", "ms, 1700000000000", "us, 1700000000000999", "ns, 1700000000000999999"})
+    void timesAreInTheUnitThatTheAddressNames(String unit, long time) {
+        String option = "?timestamp_unit=" + unit;
+
+        ask(POST + option + "&split=lines&timestamp=" + time, "a\nb");
+        ask("POST /topics/t" + option, "{'records':[{'value':1,'timestamp':" + time + "}]}", JSON);
+        ask(POST + option + "&deliver_at=" + time, "c");
+
+        assertThat(log.records)
+                .map(record -> record.getTimestampMs())
+                .containsExactly(1_700_000_000_000L, 1_700_000_000_000L, 1_700_000_000_000L, 0L);
+        assertThat(((PublishBatchRequest) log.requests.getLast())
+                        .getRecords(0)
+                        .getRecord()
+                        .getDeliverAtMs())
+                .isEqualTo(1_700_000_000_000L);
+    }
+
+    @Test
+    void aTimeThatLooksLikeSecondsIsStoredAsItIsWithAWarning() {
+        assertThat(ask(POST + "?timestamp=1700000000", "a").body()).contains("warning", "timestamp_unit=s");
+        assertThat(log.records.getFirst().getTimestampMs()).isEqualTo(1_700_000_000L);
+        assertThat(ask("POST /topics/t", "{'records':[{'value':1},{'deliver_at':1700000000}]}", JSON)
+                        .body())
+                .contains("record 1", "timestamp_unit=s");
+
+        assertThat(ask(POST + "?timestamp=1700000000&timestamp_unit=ms", "a").body())
+                .doesNotContain("warning");
+        assertThat(ask(POST + "?timestamp=1700000000000", "a").body()).doesNotContain("warning");
     }
 
     private List<String> lastHeaders() {

@@ -111,6 +111,38 @@ final class RestRefusedRecordsTest extends RestApiRig {
     }
 
     @Test
+    void nothingIsSkippedForATimestampOfThisBrokersClock() {
+        assertThat(ask(SKIPPING, "ahead of the leader").status()).isEqualTo(503);
+        assertThat(ask(SKIPPING, "a\nahead of the leader").status()).isEqualTo(503);
+        assertThat(skipped.metrics(name -> true)).doesNotContain("topic=");
+
+        assertThat(ask(SKIPPING + "&timestamp=1", "ahead of the leader").body()).contains(quoted("'skipped':1"));
+    }
+
+    @Test
+    void aLargeKeyOrValueIsNotEncoded() {
+        String large = "{" + " ".repeat(512 << 10);
+
+        assertRefused(ask("POST /topics/t/records?schema=s", large), 413, "a schema encodes at most 524288");
+        assertRefused(ask("POST /topics/t/records?key_schema=s&key=" + large, "a"), 413, "its key has 524289");
+        ask(SKIPPING + "&schema=s", large + "\n{}\n" + large.substring(0, 512 << 10));
+
+        assertThat(values()).hasSize(2);
+    }
+
+    @Test
+    void aRequestThatNoIdleBrokerHasMemoryForIsNotToBeRepeated() {
+        String line = "{" + "x".repeat(99) + "\n";
+
+        assertRefused(ask(SKIPPING + "&schema=s", line.repeat(100_000)), 413, "send fewer or smaller records");
+        // The work on the largest value counts too.
+        assertRefused(
+                ask(SKIPPING + "&schema=s", line.repeat(40_000) + "{" + " ".repeat(500_000)),
+                413,
+                "send fewer or smaller records");
+    }
+
+    @Test
     void nothingIsRefusedByOutdatedMetadata() {
         barrier = () -> {
             topic = topicWith(ProduceRules.of(2_000));

@@ -95,6 +95,11 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
                     .setFailure(ErrorCodes.failure(new Failure(ErrorCode.RECORD_TOO_LARGE, "planted")));
             return;
         }
+        if (request.getRecord().getValue().toStringUtf8().equals("ahead of the leader")) {
+            response.addResultsBuilder()
+                    .setFailure(ErrorCodes.failure(new Failure(ErrorCode.INVALID_TIMESTAMP, "planted")));
+            return;
+        }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));
         LogRecord.Builder record = LogRecord.newBuilder()
                 .setTopic(request.getTopic())

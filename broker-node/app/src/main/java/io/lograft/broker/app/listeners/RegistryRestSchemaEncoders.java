@@ -4,11 +4,13 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.schema.SchemaRecordEncoder;
+import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
@@ -38,7 +40,12 @@ public record RegistryRestSchemaEncoders(SchemaRegistryReadService reads) implem
                     ? new SubjectAndVersion(SubjectName.parse(numbered.group(1)), Integer.parseInt(numbered.group(2)))
                     : new SubjectAndVersion(SubjectName.parse(schema), SchemaVersion.LATEST);
             SchemaVersion version = reads.version(caller, name, VersionFilter.LIVE);
-            return new SchemaRecordEncoder(version.id(), reads.parse(version), typeName);
+            ParsedSchema parsed = reads.parse(version);
+            parsed.checkTypeName(typeName);
+            return new SchemaRecordEncoder(version.id(), parsed, typeName);
+        } catch (IOException unknownType) {
+            throw new RequestFailedException(
+                    new Failure(ErrorCode.INVALID_REQUEST, unknownType.getMessage()), unknownType);
         } catch (SchemaRegistryException refused) {
             throw new RequestFailedException(new Failure(refused.fault().code(), refused.getMessage()), refused);
         }

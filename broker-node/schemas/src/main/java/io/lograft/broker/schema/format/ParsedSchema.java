@@ -62,6 +62,11 @@ public abstract class ParsedSchema {
      */
     public abstract byte[] payloadOf(String json, String typeName) throws IOException;
 
+    /** Throws if {@link #payloadOf} would refuse this type's name, whatever the JSON. */
+    public void checkTypeName(String typeName) throws IOException {
+        // Only Protobuf has several types to choose from.
+    }
+
     /** Returns the issues that this schema has in reading records of {@code writer}, which has the same format. */
     protected abstract SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison);
 

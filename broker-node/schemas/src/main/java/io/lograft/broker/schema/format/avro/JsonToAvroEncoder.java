@@ -26,10 +26,15 @@ final class JsonToAvroEncoder {
     /** Unions within unions are tried again for each branch of the outer one. */
     private static final int STEPS_FREE = 100_000;
 
+    /** A default is written for each object that lacks its field, so a short array could otherwise fill the heap. */
+    private static final int DEFAULT_BYTES_FREE = 1 << 20;
+
     private long stepsLeft;
+    private long defaultBytesLeft;
 
     private JsonToAvroEncoder(int jsonChars) {
         stepsLeft = STEPS_FREE + 100L * jsonChars;
+        defaultBytesLeft = DEFAULT_BYTES_FREE + 10L * jsonChars;
     }
 
     static byte[] encode(Schema root, String json) throws IOException {
@@ -111,12 +116,22 @@ final class JsonToAvroEncoder {
         }
     }
 
-    private static void writeDefault(Schema.Field field, Encoder out) throws IOException {
+    private void writeDefault(Schema.Field field, Encoder out) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            new GenericDatumWriter<>(field.schema()).write(GenericData.get().getDefaultValue(field), out);
+            new GenericDatumWriter<>(field.schema())
+                    .write(
+                            GenericData.get().getDefaultValue(field),
+                            EncoderFactory.get().directBinaryEncoder(bytes, null));
         } catch (AvroRuntimeException none) {
             throw new PayloadDecodeException("a value is missing, and has no valid default");
         }
+        defaultBytesLeft -= bytes.size();
+        if (defaultBytesLeft < 0) {
+            // This is no misfit, after which a union would try its next branch.
+            throw new IOException("the defaults of its missing fields are too large");
+        }
+        out.writeFixed(bytes.toByteArray());
     }
 
     private static void scalar(Schema schema, JsonPrimitive value, Encoder out) throws IOException {

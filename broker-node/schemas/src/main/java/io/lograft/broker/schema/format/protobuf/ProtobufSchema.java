@@ -166,12 +166,21 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
     }
 
     @Override
-    public byte[] payloadOf(String json, String typeName) throws IOException {
+    public void checkTypeName(String typeName) throws IOException {
+        typeNamed(typeName);
+    }
+
+    private Descriptor typeNamed(String typeName) throws IOException {
         String wanted = typeName.isEmpty() ? recordName() : typeName;
-        Descriptor type = ProtoFileLinker.messages(file)
+        return ProtoFileLinker.messages(file)
                 .filter(message -> message.getFullName().equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> new PayloadDecodeException("the schema has no message type '" + wanted + "'"));
+    }
+
+    @Override
+    public byte[] payloadOf(String json, String typeName) throws IOException {
+        Descriptor type = typeNamed(typeName);
         Message.Builder message = DynamicMessage.newBuilder(type);
         JsonFormat.parser()
                 .usingTypeRegistry(types())

@@ -61,6 +61,16 @@ public final class AvroSchemaTest {
     }
 
     @Test
+    void defaultsCannotMakeAShortTextHuge() throws Exception {
+        ParsedSchema schema = parsed("{'type':'array','items':{'type':'record','name':'R','fields':["
+                + "{'name':'s','type':'string','default':'" + "x".repeat(1_000) + "'}]}}");
+
+        assertThat(schema.payloadOf("[{},{}]", "")).hasSize(2_006);
+        assertThatThrownBy(() -> schema.payloadOf("[{}" + ",{}".repeat(2_000) + "]", ""))
+                .hasMessageContaining("defaults of its missing fields");
+    }
+
+    @Test
     void anInvalidDefaultIsRefusedOnlyInANewSchema() throws Exception {
         String text = json("{'type':'record','name':'Order','fields':[{'name':'n','type':'int','default':null}]}");
         assertThatThrownBy(() -> parsed(text)).hasMessageContaining("Invalid default for field n");
