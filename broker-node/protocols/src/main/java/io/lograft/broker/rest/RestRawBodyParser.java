@@ -79,8 +79,8 @@ final class RestRawBodyParser {
     }
 
     /**
-     * With {@code split=lines} a blank line is a record, as in version 0.5.0. Otherwise a request that is repeated during an
-     * upgrade would get other sequence numbers, and lose records as duplicates.
+     * With {@code split=lines} a blank line is a record, as in version 0.5.0. Otherwise a request that is repeated
+     * during an upgrade would get other sequence numbers, and lose records as duplicates.
      */
     private static void readLines(
             ByteString body, boolean ignoresBlank, PublishOneRequest shared, RestProduceRecords records) {

@@ -28,7 +28,7 @@ public record RestWriteEndpoints(
     /** The parameters of every route that writes. */
     static final String PARAMETERS = "producer sequence on_error schema key_schema message_type timestamp_unit";
 
-    /** The largest key or value that is encoded by a schema. The work on it fits a user's share of the smallest heap. */
+    /** The largest key or value that is encoded by a schema. The work on it fits a user's smallest share. */
     private static final int ENCODED_JSON_BYTES_MAX = 512 << 10;
 
     /** The encoders build a tree, in which the three bytes of an empty object in an array take about 120. */
@@ -109,6 +109,10 @@ public record RestWriteEndpoints(
                 int largestKey = keys.isPresent() ? refuseLarge(records, "key", NewRecord::getKey) : 0;
                 int largestValue = values.isPresent() ? refuseLarge(records, "value", NewRecord::getValue) : 0;
                 call.memory().accept(HEAP_PER_JSON_BYTE * Math.max(largestKey, largestValue));
+                // The memory above does not cover a larger key.
+                given.bytes("key")
+                        .filter(key -> key.size() <= largestKey)
+                        .ifPresent(key -> keys.ifPresent(encoder -> checkSharedKey(key, encoder)));
                 for (int index : records.accepted()) {
                     try {
                         records.replace(index, encoded(records.get(index), keys, values));
@@ -117,6 +121,16 @@ public record RestWriteEndpoints(
                     }
                 }
             });
+        }
+    }
+
+    /** Skipping the records for a fault of the address would drop all records of a sender. */
+    private static void checkSharedKey(ByteString key, RestSchemaEncoders.Encoder encoder) {
+        try {
+            encoded("key", key, encoder);
+        } catch (IOException misfit) {
+            throw new RequestFailedException(
+                    new Failure(ErrorCode.INVALID_REQUEST, "the address is wrong: " + misfit.getMessage()), misfit);
         }
     }
 

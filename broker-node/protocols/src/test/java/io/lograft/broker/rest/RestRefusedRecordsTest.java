@@ -95,6 +95,7 @@ final class RestRefusedRecordsTest extends RestApiRig {
     @Test
     void nothingIsSkippedForAFaultOfTheAddressTheTopicOrTheCluster() {
         assertRefused(ask(SKIPPING + "&partition=2", "a"), 404, "UNKNOWN_PARTITION");
+        assertRefused(ask(SKIPPING + "&key=1&key_schema=k", "a"), 400, "its key does not fit");
         topic = topicWith(SMALL.withWriteBan(Optional.of(new TopicReadOnlyReason("planted", false))));
         assertRefused(ask(SKIPPING, "a"), 409, "TOPIC_READ_ONLY");
         topic = Optional.of(new TopicWriteRules(1, true, SMALL, -1, false));
