@@ -1,7 +1,7 @@
 package io.lograft.bench.report;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

@@ -1,14 +1,14 @@
 package io.lograft.bench.run;
 
-import io.lograft.bench.cluster.BenchProcessUsage;
-import java.util.HashMap;
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.cluster.KafkaBenchCluster;
 import io.lograft.bench.cluster.LograftBenchCluster;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

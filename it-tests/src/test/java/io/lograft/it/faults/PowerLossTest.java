@@ -1,7 +1,6 @@
 package io.lograft.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -13,21 +12,17 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
-import io.lograft.it.fixtures.ReplicatedTopics;
 import io.lograft.it.fixtures.PowerSupply;
+import io.lograft.it.fixtures.ReplicatedTopics;
 import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

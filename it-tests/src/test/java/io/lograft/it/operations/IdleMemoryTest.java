@@ -1,6 +1,5 @@
 package io.lograft.it.operations;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -16,7 +16,12 @@ import java.util.List;
  *     holds all committed records as that mode demands
  */
 public record IsrProposal(
-        PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members, FlushMode commitMode) {
+        PartitionId partition,
+        BrokerRef leader,
+        int leaderEpoch,
+        int partitionEpoch,
+        List<BrokerRef> members,
+        FlushMode commitMode) {
     public IsrProposal {
         members = List.copyOf(members);
     }

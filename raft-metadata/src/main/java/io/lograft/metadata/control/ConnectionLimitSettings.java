@@ -74,7 +74,8 @@ public final class ConnectionLimitSettings {
             }
             Optional<String> fault = lockOutOfAddresses(layered);
             if (fault.isPresent()) {
-                return Optional.of("at broker " + broker + ", " + fault.get() + ", whose new list replaces the old one");
+                return Optional.of(
+                        "at broker " + broker + ", " + fault.get() + ", whose new list replaces the old one");
             }
         }
         return Optional.empty();
@@ -99,7 +100,8 @@ public final class ConnectionLimitSettings {
     static boolean changesAddresses(AlterSettings change) {
         return OF_ADDRESSES.stream()
                 .map(Setting::key)
-                .anyMatch(key -> change.set().containsKey(key) || change.remove().contains(key));
+                .anyMatch(
+                        key -> change.set().containsKey(key) || change.remove().contains(key));
     }
 
     private static Optional<String> lockOutOfAddresses(Map<String, String> settings) {

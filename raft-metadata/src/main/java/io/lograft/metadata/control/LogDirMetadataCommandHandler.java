@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand.AssignDirectories;
@@ -12,6 +11,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.util.HashSet;
 import java.util.List;

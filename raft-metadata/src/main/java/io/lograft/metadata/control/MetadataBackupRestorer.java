@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
@@ -13,6 +12,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
@@ -11,6 +10,7 @@ import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

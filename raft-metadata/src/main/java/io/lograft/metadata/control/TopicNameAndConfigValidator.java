@@ -1,7 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.setting.TopicSettingTable;
-import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
@@ -9,7 +7,9 @@ import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.lograft.metadata.image;
 
-import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;

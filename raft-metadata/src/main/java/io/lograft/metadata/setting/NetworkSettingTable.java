@@ -84,10 +84,9 @@ public final class NetworkSettingTable {
 
     public static final Setting<Integer> THREADS_PER_POOL = ROWS.broker(
                     "num.threads.per.pool", intsFrom(1).adjustedTo(2, 256))
-            .described(
-                    "How many threads the broker has for groups, for queues and for compression, each. The network"
-                            + " threads, which also run partitions and fetches, are one less. The default is one for"
-                            + " each core, but at most one for each 64 MiB of heap.");
+            .described("How many threads the broker has for groups, for queues and for compression, each. The network"
+                    + " threads, which also run partitions and fetches, are one less. The default is one for"
+                    + " each core, but at most one for each 64 MiB of heap.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = ROWS.broker("max.connections", intsFrom(0))
             .changes(AT_RUN_TIME_FROM_VERSION_8)

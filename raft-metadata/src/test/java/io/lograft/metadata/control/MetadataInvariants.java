@@ -107,11 +107,12 @@ public final class MetadataInvariants {
     /** No replica is dropped while none of the target may lead, or while the target may lack an fsync. */
     private static boolean isAwaited(ClusterImage image, PartitionImage partition, Reassignment change) {
         return change.target().size() < partition.replicas().size()
-                && (partition.commitMode() == FlushMode.QUORUM || change.target().stream()
-                        .map(broker -> partition.replica(broker).orElseThrow())
-                        .noneMatch(replica -> image.broker(replica.broker())
-                                .filter(broker -> broker.isAvailable(replica.directory()))
-                                .isPresent()));
+                && (partition.commitMode() == FlushMode.QUORUM
+                        || change.target().stream()
+                                .map(broker -> partition.replica(broker).orElseThrow())
+                                .noneMatch(replica -> image.broker(replica.broker())
+                                        .filter(broker -> broker.isAvailable(replica.directory()))
+                                        .isPresent()));
     }
 
     private void checkLeader(Supplier<String> what, ClusterImage image, PartitionId id, PartitionImage partition) {

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.PartitionTarget;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -34,7 +34,12 @@ class PowerLossElectionTest {
     /** Every order of return, with every choice of a broker, of which the first few were fenced in time. */
     static List<Arguments> outages() {
         List<List<Integer>> orders = List.of(
-                List.of(1, 2, 3), List.of(1, 3, 2), List.of(2, 1, 3), List.of(2, 3, 1), List.of(3, 1, 2), List.of(3, 2, 1));
+                List.of(1, 2, 3),
+                List.of(1, 3, 2),
+                List.of(2, 1, 3),
+                List.of(2, 3, 1),
+                List.of(3, 1, 2),
+                List.of(3, 2, 1));
         List<Arguments> outages = new ArrayList<>();
         for (List<Integer> order : orders) {
             for (int broker = 1; broker <= 3; broker++) {
@@ -139,7 +144,9 @@ class PowerLossElectionTest {
         world.fence(2, 3);
 
         reassignTo(1);
-        assertThat(partition().replicas()).as("before the leader has confirmed its fsyncs").hasSize(3);
+        assertThat(partition().replicas())
+                .as("before the leader has confirmed its fsyncs")
+                .hasSize(3);
         propose(FlushMode.COMMIT, 1);
 
         assertThat(partition().replicaIds()).isEqualTo(ids(1));
@@ -179,8 +186,8 @@ class PowerLossElectionTest {
 
     private void propose(FlushMode mode, int... members) {
         IsrProposal plain = world.proposal(id, members);
-        IsrProposal proposal = new IsrProposal(
-                id, plain.leader(), plain.leaderEpoch(), plain.partitionEpoch(), plain.members(), mode);
+        IsrProposal proposal =
+                new IsrProposal(id, plain.leader(), plain.leaderEpoch(), plain.partitionEpoch(), plain.members(), mode);
         assertThat(world.propose(proposal).isOk()).isTrue();
     }
 

@@ -282,7 +282,8 @@ final class RandomCommandsTest {
         return switch (random.nextInt(3)) {
             case 0 -> Map.of("retention.ms", Integer.toString(random.nextInt(1_000)));
             case 1 -> Map.of("min.insync.replicas", Integer.toString(1 + random.nextInt(4)));
-            default -> Map.of("flush.mode", List.of("os", "commit", "quorum").get(random.nextInt(3)), "segment.ms", "5");
+            default ->
+                Map.of("flush.mode", List.of("os", "commit", "quorum").get(random.nextInt(3)), "segment.ms", "5");
         };
     }
 

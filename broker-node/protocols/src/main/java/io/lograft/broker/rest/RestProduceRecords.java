@@ -117,8 +117,10 @@ final class RestProduceRecords {
     /** Returns a warning if the request names no unit, and a record's time seems to be in seconds. */
     Optional<String> timeWarning() {
         return IntStream.range(0, unit.isPresent() ? 0 : size())
-                .filter(index -> RestTimestampUnit.looksLikeSeconds(get(index).getRecord().getTimestampMs())
-                        || RestTimestampUnit.looksLikeSeconds(get(index).getRecord().getDeliverAtMs()))
+                .filter(index -> RestTimestampUnit.looksLikeSeconds(
+                                get(index).getRecord().getTimestampMs())
+                        || RestTimestampUnit.looksLikeSeconds(
+                                get(index).getRecord().getDeliverAtMs()))
                 .mapToObj(index -> "record " + index + " has a time that looks like seconds, but was read as "
                         + "milliseconds, so it is before 1974; add timestamp_unit=s to the address")
                 .findFirst();

@@ -1,9 +1,9 @@
 package io.lograft.broker.rest;
 
-import io.lograft.proto.v1.PublishBatchRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lograft.proto.v1.PublishBatchRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

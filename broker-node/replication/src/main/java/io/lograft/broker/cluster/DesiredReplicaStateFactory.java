@@ -1,11 +1,10 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.broker.replica.CommitModes;
-import io.lograft.model.FlushMode;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
+import io.lograft.broker.replica.CommitModes;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -25,6 +24,7 @@ import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -58,7 +58,13 @@ final class DesiredReplicaStateFactory {
                 flushModeOfLog(topic, partition),
                 partition.lastUncleanEpoch(),
                 topic.growth().renamedEpochOf(partition.partition()),
-                new CommitModes(partition.commitMode(), wantedCommitMode(image, topic, partition), partition.reassignment().filter(move -> partition.isr().containsAll(move.target())).isPresent()));
+                new CommitModes(
+                        partition.commitMode(),
+                        wantedCommitMode(image, topic, partition),
+                        partition
+                                .reassignment()
+                                .filter(move -> partition.isr().containsAll(move.target()))
+                                .isPresent()));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica;
 
-import io.lograft.model.FlushMode;
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
 import io.lograft.model.Backoff;
+import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -150,8 +150,6 @@ public record PartitionLeaderAndIsr(
     /** Returns true if a replica may not have followed since an unclean election dropped committed records. */
     boolean mayHaveMissedUncleanElection(BrokerId replica) {
         return lastUncleanEpoch >= 0
-                && member(replica)
-                        .filter(Member::countsInElections)
-                        .isEmpty();
+                && member(replica).filter(Member::countsInElections).isEmpty();
     }
 }

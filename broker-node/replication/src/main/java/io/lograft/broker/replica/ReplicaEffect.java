@@ -194,7 +194,8 @@ public sealed interface ReplicaEffect {
     record IsrMember(BrokerId id, long brokerEpoch) {}
 
     /** Propose an in-sync set and a commit mode. Whether it was accepted is read from {@link ReplicaEvent.MetadataChanged} alone. */
-    record ProposeIsr(int partitionEpoch, int leaderEpoch, List<IsrMember> members, FlushMode commitMode) implements ToController {}
+    record ProposeIsr(int partitionEpoch, int leaderEpoch, List<IsrMember> members, FlushMode commitMode)
+            implements ToController {}
 
     /** Ask the controller to give leadership to another live member of the in-sync or the eligible set. */
     record RequestLeadershipTransfer(int leaderEpoch, String reason) implements ToController {}

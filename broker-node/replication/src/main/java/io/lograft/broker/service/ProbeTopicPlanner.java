@@ -1,8 +1,8 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -46,7 +46,15 @@ final class ProbeTopicPlanner {
                 Map.of(RetentionSettingTable.CLEANUP_POLICY.topicKey(), RetentionSettingTable.DELETE);
         return new MetadataCommand.PlaceTopic(
                 new MetadataCommand.CreateTopic(
-                        id, ProbeTopicNames.of(holder, id), 0, 0, new TreeMap<>(settings), DurabilityDefaults.over(defaults, image), 0, true, false),
+                        id,
+                        ProbeTopicNames.of(holder, id),
+                        0,
+                        0,
+                        new TreeMap<>(settings),
+                        DurabilityDefaults.over(defaults, image),
+                        0,
+                        true,
+                        false),
                 replicas);
     }
 

@@ -195,8 +195,9 @@ public final class TopicAdminService {
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         return submit(name, set, removed, () -> {
             ClusterImage now = image.get();
-            Map<String, String> own =
-                    now.topic(name).<Map<String, String>>map(TopicImage::configs).orElse(Map.of());
+            Map<String, String> own = now.topic(name)
+                    .<Map<String, String>>map(TopicImage::configs)
+                    .orElse(Map.of());
             SettingChange change = SettingChange.ofTopic(set, removed, now.metadataVersion())
                     .withDefaults(DurabilityDefaults.over(defaults, now), own, now.metadataVersion());
             return new MetadataCommand.AlterTopic(name, change.set(), change.removed(), validateOnly);

@@ -58,7 +58,8 @@ class DesiredReplicaStateFactoryTest {
         TopicImage topic = image.topic("orders").orElseThrow();
         ReplicaDefaults defaults =
                 new ReplicaDefaults(1, BROKER, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS);
-        return DesiredReplicaStateFactory.spec(image, topic, topic.partitions().getFirst(), FuzzedMetadata.SELF, defaults)
+        return DesiredReplicaStateFactory.spec(
+                        image, topic, topic.partitions().getFirst(), FuzzedMetadata.SELF, defaults)
                 .log()
                 .producerExpiry();
     }

@@ -88,7 +88,8 @@ class LostReplicaFinderTest {
     }
 
     private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<LostMember> lost) {
-        List<ReplicaAssignment> replicas = image.partition(IN_SYNC).orElseThrow().replicas();
+        List<ReplicaAssignment> replicas =
+                image.partition(IN_SYNC).orElseThrow().replicas();
         MetadataRecord partition = new MetadataRecord.PartitionRecord(
                 IN_SYNC, replicas, isr, List.of(), lost, -1, 0, 1, -1, Optional.empty(), false, FlushMode.QUORUM);
         LostReplicaFinder.Directory directory = new LostReplicaFinder.Directory(

@@ -1,11 +1,11 @@
 package io.lograft.broker.replica;
 
-import io.lograft.model.FlushMode;
 import static io.lograft.broker.replica.ReplicaFixture.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
 import io.lograft.broker.replica.ReplicaEffect.ProposeIsr;
+import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,8 @@ class IsrPolicyTest {
         f.tickAt(f.nowMs + 1);
         ProposeIsr proposal = f.only(ProposeIsr.class);
         assertThat(proposal)
-                .isEqualTo(new ProposeIsr(1, 1, List.of(new IsrMember(broker(1), 101), new IsrMember(broker(2), 102)), FlushMode.COMMIT));
+                .isEqualTo(new ProposeIsr(
+                        1, 1, List.of(new IsrMember(broker(1), 101), new IsrMember(broker(2), 102)), FlushMode.COMMIT));
     }
 
     @Test

@@ -32,7 +32,9 @@ class QuorumCommitTest {
         long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
-        assertThat(f.outcome(request)).as("before the third replica has the record").isNull();
+        assertThat(f.outcome(request))
+                .as("before the third replica has the record")
+                .isNull();
 
         f.ack(3, 1, 1, 0);
 

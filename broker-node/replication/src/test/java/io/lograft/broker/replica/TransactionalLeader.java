@@ -67,7 +67,17 @@ final class TransactionalLeader {
         List<PartitionLeaderAndIsr.Member> members =
                 List.of(new PartitionLeaderAndIsr.Member(SELF, 1, true, false, true));
         turn(new ReplicaEvent.MetadataChanged(new PartitionLeaderAndIsr(
-                SELF, 1, Optional.of(SELF), leaderEpoch, leaderEpoch, members, 1, FlushMode.COMMIT, -1, renamedEpoch, CommitModes.COMMIT)));
+                SELF,
+                1,
+                Optional.of(SELF),
+                leaderEpoch,
+                leaderEpoch,
+                members,
+                1,
+                FlushMode.COMMIT,
+                -1,
+                renamedEpoch,
+                CommitModes.COMMIT)));
     }
 
     /** Sends a batch of one record, and returns the request's id. */

@@ -255,7 +255,9 @@ public enum Mutation {
 
     /** Only runs with {@code flush.mode=quorum} can show it. */
     boolean concernsQuorum() {
-        return this == QUORUM_TAILS_IGNORED || this == FIRST_DOUBTFUL_REPLICA_LEADS || this == SMALLER_ISR_NOT_CONFIRMED;
+        return this == QUORUM_TAILS_IGNORED
+                || this == FIRST_DOUBTFUL_REPLICA_LEADS
+                || this == SMALLER_ISR_NOT_CONFIRMED;
     }
 
     /** Only runs that give partitions other replicas can show it. */

@@ -1,10 +1,9 @@
 package io.lograft.broker.sim;
 
-import java.util.stream.Stream;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -22,6 +21,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The invariants R1 to R8 and the promises P1 to P5, checked after every event of every replica. */
 public final class SimChecker {
@@ -420,7 +420,8 @@ public final class SimChecker {
     private void flushedByAllButOne(PartitionRecord partition, long committedEnd) {
         Map.Entry<Long, Long> committed = truth(partition.id()).hashes.floorEntry(committedEnd);
         long end = committed.getKey();
-        Stream<BrokerId> doubtful = partition.lostMembers().stream().filter(LostMember::isDoubtful).map(LostMember::broker);
+        Stream<BrokerId> doubtful =
+                partition.lostMembers().stream().filter(LostMember::isDoubtful).map(LostMember::broker);
         List<BrokerId> lacking = Stream.of(partition.isr().stream(), partition.eligible().stream(), doubtful)
                 .flatMap(members -> members)
                 .filter(member -> {

@@ -1,7 +1,5 @@
 package io.lograft.broker.sim;
 
-import java.util.stream.Stream;
-import io.lograft.model.FlushMode;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.BrokerDirectories;
@@ -9,6 +7,7 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What goes wrong, drawn from the seed: the mix, and when and to whom. */
 final class SimFaults {

@@ -1,10 +1,9 @@
 package io.lograft.broker.sim;
 
-import io.lograft.metadata.command.LostReplica;
-import io.lograft.model.FlushMode;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostMember;
+import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -18,6 +17,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;

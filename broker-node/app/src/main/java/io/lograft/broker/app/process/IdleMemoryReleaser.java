@@ -28,7 +28,8 @@ public final class IdleMemoryReleaser {
     private final IdleMemoryPolicy policy;
 
     /** Creates a releaser for a broker that has appended or sent {@code trafficBytes} of records since its start. */
-    public IdleMemoryReleaser(LongSupplier trafficBytes, FetchBufferPool readCache, long electionMinMs, long sessionMs) {
+    public IdleMemoryReleaser(
+            LongSupplier trafficBytes, FetchBufferPool readCache, long electionMinMs, long sessionMs) {
         this.trafficBytes = trafficBytes;
         this.readCache = readCache;
         pauseMsMax = IdleMemoryPolicy.pauseMsMax(electionMinMs, sessionMs);

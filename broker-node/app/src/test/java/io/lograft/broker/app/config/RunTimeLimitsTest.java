@@ -134,7 +134,8 @@ final class RunTimeLimitsTest {
     }
 
     private MetadataCommandReply set(SettingsOwner owner, String key, String value, OnExcess onExcess) {
-        return set(owner, key, value, Map.of("message.max.bytes.excess", onExcess == OnExcess.LOWER ? "lower" : "refuse"));
+        return set(
+                owner, key, value, Map.of("message.max.bytes.excess", onExcess == OnExcess.LOWER ? "lower" : "refuse"));
     }
 
     private MetadataCommandReply set(SettingsOwner owner, String key, String value, Map<String, String> file) {

@@ -1,8 +1,8 @@
 package io.lograft.broker.app.process;
 
-import io.lograft.broker.app.process.IdleMemoryPolicy.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.app.process.IdleMemoryPolicy.Decision;
 import io.lograft.broker.app.process.IdleMemoryPolicy.Usage;
 import java.util.ArrayList;
 import java.util.List;

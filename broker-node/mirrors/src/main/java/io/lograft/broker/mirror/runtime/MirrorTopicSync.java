@@ -1,6 +1,5 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorTopicPlan;
@@ -14,6 +13,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;

@@ -54,8 +54,11 @@ final class DescribeConfigsHandlerTest {
                 broker.ask(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsRequestData().setResources(List.of(named)));
         AlterConfigsResource all =
                 new AlterConfigsResource().setResourceType(type).setResourceName(ServedBroker.TOPIC);
-        response.results().getFirst().configs().forEach(config -> all.configs()
-                .add(new AlterableConfig().setName(config.name()).setValue(config.value())));
+        response.results()
+                .getFirst()
+                .configs()
+                .forEach(config -> all.configs()
+                        .add(new AlterableConfig().setName(config.name()).setValue(config.value())));
         assertThat(all.configs()).hasSizeGreaterThan(5);
         return all;
     }
