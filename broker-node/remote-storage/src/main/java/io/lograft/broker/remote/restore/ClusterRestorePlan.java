@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
  * backup and each partition's manifest (the list of its uploaded objects). Does no I/O.
  */
 final class ClusterRestorePlan {
+    private static final Comparator<RestorableRemoteLog> BY_UPLOAD =
+            Comparator.comparingLong(log -> log.pointer().extent().uploadedMs());
+
     /** A topic as it is created, and those of its partitions that have a manifest. */
     record PlannedTopic(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
         TopicId id() {
@@ -83,8 +86,12 @@ final class ClusterRestorePlan {
             List<RestorableRemoteLog> own =
                     Optional.ofNullable(logs.remove(deleted.topic().id())).orElse(List.of());
             deletedTopics.add(planned(deleted, deleted.isPurging() ? List.of() : own));
+            noteLaterUploads(deleted, own);
         }
-        logs.values().forEach(this::addUnknown);
+        // Of two such topics with one name, the one that has uploaded last gets it.
+        logs.values().stream()
+                .sorted(Comparator.comparing(ClusterRestorePlan::newest, BY_UPLOAD.reversed()))
+                .forEach(this::addUnknown);
         found.forEach(one -> notes.addAll(one.notes()));
         noteWhatIsLeftOut();
     }
@@ -131,23 +138,38 @@ final class ClusterRestorePlan {
         return topic.with(kept, topic.growth());
     }
 
+    /** Such uploads are the topic's last records before its deletion, or show that it was restored after the backup. */
+    private void noteLaterUploads(DeletedTopicRecord deleted, List<RestorableRemoteLog> logs) {
+        boolean hasGrown = logs.stream()
+                .anyMatch(log -> log.pointer().extent().endOffset()
+                        > saved.remote().log(log.id()).extent().endOffset());
+        if (hasGrown && !deleted.isPurging()) {
+            TopicRecord topic = deleted.topic();
+            notes.add("a topic " + topic.name() + " is deleted in the backup and stays so, but has later uploads;"
+                    + " if it was in use again, run this before remote.storage.delete.delay.ms has passed:"
+                    + " lograft topic restore " + topic.name() + " --id " + topic.id());
+        }
+    }
+
+    private static RestorableRemoteLog newest(List<RestorableRemoteLog> logs) {
+        return logs.stream().max(BY_UPLOAD).orElseThrow();
+    }
+
     /** A topic that was created after the backup is described by its manifests. */
     private void addUnknown(List<RestorableRemoteLog> logs) {
-        RestorableRemoteLog newest = logs.stream()
-                .max(Comparator.comparingLong(log -> log.pointer().extent().uploadedMs()))
-                .orElseThrow();
+        RestorableRemoteLog newest = newest(logs);
         RemoteManifest.Topic topic = newest.topic();
         TopicId id = newest.id().topic();
-        if (topics.containsKey(topic.name())) {
-            notes.add(
-                    "the objects of another topic " + topic.name() + " are ignored, as the backup lacks its id " + id);
-            return;
+        boolean isNameTaken = topics.containsKey(topic.name());
+        String name = isNameTaken ? PostBackupTopicRecovery.nameWithId(topic.name(), id) : topic.name();
+        if (isNameTaken) {
+            notes.add("two topics have had the name " + topic.name() + ", so one comes back as " + name);
         }
-        notes.add("the backup lacks topic " + topic.name() + ", so its settings come from its manifests");
+        notes.add("the backup lacks topic " + name + ", so its settings come from its manifests");
         // These two are replaced by the manifest's settings, which always have them.
         TopicRecord record = new TopicRecord(
                 id,
-                topic.name(),
+                name,
                 TopicDefaults.STANDARD.minInsyncReplicas(),
                 TopicDefaults.STANDARD.flushMode(),
                 topic.settings(),

@@ -48,15 +48,18 @@ final class PostBackupTopicRecovery {
     }
 
     private static MetadataCommand.CreateTopic creation(ClusterImage image, TopicId id, RemoteManifest.Topic saved) {
-        String name = image.topic(saved.name()).isEmpty()
-                ? saved.name()
-                : saved.name().substring(0, Math.min(saved.name().length(), NAME_CHARS_KEPT)) + "-" + id;
+        String name = image.topic(saved.name()).isEmpty() ? saved.name() : nameWithId(saved.name(), id);
         TopicDefaults shape = new TopicDefaults(
                 saved.partitionCount(),
                 saved.replicationFactor(),
                 TopicDefaults.STANDARD.minInsyncReplicas(),
                 TopicDefaults.STANDARD.flushMode());
         return new MetadataCommand.CreateTopic(id, name, 0, 0, saved.settings(), shape, id.low(), false, false);
+    }
+
+    /** Returns the name for a recovered topic whose own name belongs to another topic. */
+    static String nameWithId(String name, TopicId id) {
+        return name.substring(0, Math.min(name.length(), NAME_CHARS_KEPT)) + "-" + id;
     }
 
     private static ClusterImage decided(

@@ -31,7 +31,9 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -923,13 +925,61 @@ final class LostClusterTest {
         List<MetadataRecord> records = new ArrayList<>(original.image().toRecords());
         records.removeIf(
                 record -> record.key().startsWith("topic/") || record.key().startsWith("remote/"));
-        ClusterImage earlier = ClusterImage.empty().apply(1, records);
-        second.store.objects.put(
-                keys(second, BackupObjectKeys.METADATA.prefix("cluster"), "").getLast(),
-                new MetadataBackup(earlier, 0).toBytes());
+        replaceBackup(ClusterImage.empty().apply(1, records));
 
         assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("the backup lacks topic orders");
         assertRestored();
+    }
+
+    @Test
+    void aNewerTopicWhoseNameIsTakenInTheBackupComesBackUnderAnotherName() {
+        TopicId former = new TopicId(9, 9);
+        List<MetadataRecord> records = new ArrayList<>(original.image().toRecords());
+        records.removeIf(
+                record -> record.key().startsWith("topic/") || record.key().startsWith("remote/"));
+        replaceBackup(decided(
+                ClusterImage.empty().apply(1, records),
+                new MetadataCommand.CreateTopic(
+                        former, "orders", 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false)));
+        String otherName = "orders-" + ORDERS.topic();
+
+        RestoreClusterResponse report = run(from(URL));
+
+        assertThat(second.image().topic("orders").orElseThrow().id()).isEqualTo(former);
+        assertThat(second.image().topic(otherName).map(TopicImage::id)).contains(ORDERS.topic());
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 150));
+        assertThat(report.getNotesList()).anyMatch(note -> note.contains("comes back as " + otherName));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTopicThatIsDeletedInTheBackupIsNotedIfItHasLaterUploads(boolean hasLaterUploads) {
+        ClusterImage deleted = decided(original.image(), new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        if (hasLaterUploads) {
+            upload(original, 20);
+            second.store.objects.putAll(original.store.objects);
+        }
+        replaceBackup(deleted);
+
+        RestoreClusterResponse report = run(from(URL));
+
+        assertThat(second.image().remote().isRestorable(ORDERS.topic())).isTrue();
+        assertThat(second.image().remote().log(ORDERS).extent().endOffset()).isEqualTo(hasLaterUploads ? 170 : 150);
+        assertThat(report.getNotesList())
+                .filteredOn(note -> note.contains("lograft topic restore orders --id " + ORDERS.topic()))
+                .hasSize(hasLaterUploads ? 1 : 0);
+    }
+
+    private static ClusterImage decided(ClusterImage image, MetadataCommand command) {
+        long index = image.index() + 1;
+        return image.apply(
+                index, MetadataCommandDispatcher.decide(image, index, command).records());
+    }
+
+    private void replaceBackup(ClusterImage image) {
+        second.store.objects.put(
+                keys(second, BackupObjectKeys.METADATA.prefix("cluster"), "").getLast(),
+                new MetadataBackup(image, 0).toBytes());
     }
 
     @Test
