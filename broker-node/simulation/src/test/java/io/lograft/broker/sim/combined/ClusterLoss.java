@@ -5,15 +5,18 @@ import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The loss of a whole cluster, and the operator who restores it as the manual says: first the plan, then its execution,
@@ -27,6 +30,9 @@ final class ClusterLoss {
     private final CombinedCluster lost;
     private final long savedIndex;
     private final List<TopicImage> savedTopics;
+    /** The partitions whose topics must come back, live or deleted, even if the saved metadata lack them. */
+    private final List<PartitionId> uploaded;
+
     private final boolean takesOver;
     private CombinedCluster fresh;
     private CombinedClient operator;
@@ -48,6 +54,12 @@ final class ClusterLoss {
         this.lost = lost;
         this.savedIndex = savedIndex(lost).orElseThrow();
         this.savedTopics = lost.topicsUnchangedSince(savedIndex);
+        this.uploaded = lost.image().topics().stream()
+                .filter(topic -> !topic.internal())
+                .flatMap(topic -> CombinedTopics.partitions(topic).stream())
+                .filter(partition ->
+                        lost.image().remote().log(partition).extent().hasRecords())
+                .collect(Collectors.toCollection(ArrayList::new));
         this.takesOver = world.chance(0.5);
         world.trace(() -> "CLUSTER " + lost.number() + " IS LOST");
         run.tally().count(lost.number() == 1 ? Tally.Event.CLUSTER_LOST : Tally.Event.RESTORED_CLUSTER_LOST);
@@ -77,6 +89,7 @@ final class ClusterLoss {
                         .toList();
         world.trace(() -> "LOST " + manifests);
         run.ledger().manifestsLost(partition);
+        uploaded.remove(partition);
         run.tally().count(Tally.Event.MANIFEST_LOST);
         manifests.forEach(run.objects().objects::remove);
     }
@@ -156,10 +169,15 @@ final class ClusterLoss {
     void verify() {
         for (TopicImage topic : savedTopics) {
             Optional<TopicImage> back = fresh.image().topic(topic.id());
-            if (!back.map(TopicImage::name).equals(Optional.of(topic.name()))
-                    || !lost.settingsSince(topic.id(), savedIndex)
-                            .contains(back.get().configs())) {
+            if (back.isEmpty()
+                    || !lost.definitionsSince(topic.id(), savedIndex)
+                            .contains(CombinedCluster.Definition.of(back.get()))) {
                 throw Invariant.UPLOADS_RESTORED.broken(topic.toRecord() + " has come back as " + back);
+            }
+        }
+        for (PartitionId partition : uploaded) {
+            if (RestoreMetadataCommandHandler.isNew(fresh.image(), partition.topic())) {
+                throw Invariant.UPLOADS_RESTORED.broken("the uploads of " + partition + " have not come back");
             }
         }
     }

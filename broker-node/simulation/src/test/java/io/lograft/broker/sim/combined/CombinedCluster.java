@@ -34,10 +34,17 @@ final class CombinedCluster implements SimTenant {
     /** The metadata's index at which each topic was last created or restored. */
     private final Map<TopicId, Long> createdAt = new HashMap<>();
 
-    /** The settings that each topic has had, by the metadata's index at which it got them. */
-    private final Map<TopicId, NavigableMap<Long, Map<String, String>>> settings = new HashMap<>();
+    /** The definitions that each topic has had, by the metadata's index at which it got them. */
+    private final Map<TopicId, NavigableMap<Long, Definition>> definitions = new HashMap<>();
 
     private final SimCluster sim;
+
+    /** A topic's name and settings. Both change when a restored topic takes its name. */
+    record Definition(String name, Map<String, String> settings) {
+        static Definition of(TopicImage topic) {
+            return new Definition(topic.name(), topic.configs());
+        }
+    }
 
     /** {@code number} is 1 for the first cluster of the run. */
     CombinedCluster(CombinedRun run, int number) {
@@ -68,9 +75,10 @@ final class CombinedCluster implements SimTenant {
                 .forEach(topic -> createdAt.put(topic.id(), now.index()));
         now.topics().stream()
                 .filter(topic ->
-                        !before.topic(topic.id()).map(TopicImage::configs).equals(Optional.of(topic.configs())))
-                .forEach(topic -> settings.computeIfAbsent(topic.id(), absent -> new TreeMap<>())
-                        .put(now.index(), topic.configs()));
+                        !before.topic(topic.id()).map(Definition::of).equals(Optional.of(Definition.of(topic))))
+                .forEach(topic -> definitions
+                        .computeIfAbsent(topic.id(), absent -> new TreeMap<>())
+                        .put(now.index(), Definition.of(topic)));
         run.ledger().metadataChanged(before, now);
     }
 
@@ -86,9 +94,10 @@ final class CombinedCluster implements SimTenant {
                 .toList();
     }
 
-    /** The settings that a topic had at this index, and all later ones. */
-    Collection<Map<String, String>> settingsSince(TopicId topic, long index) {
-        return settings.get(topic).tailMap(settings.get(topic).floorKey(index)).values();
+    /** The definition that a topic had at this index, and all later ones. */
+    Collection<Definition> definitionsSince(TopicId topic, long index) {
+        NavigableMap<Long, Definition> all = definitions.get(topic);
+        return all.tailMap(all.floorKey(index)).values();
     }
 
     /**
