@@ -60,7 +60,8 @@ final class IcebergErrorRowRepair implements IcebergErrorRowReplacer.Repair {
             return false;
         }
         buffer.add(record);
-        if (buffer.sizeBytes() >= BUFFER_BYTES_MAX) {
+        if (buffer.sizeBytes() >= BUFFER_BYTES_MAX
+                || buffer.records().size() >= IcebergRecordPartitioner.PARTITIONS_MAX) {
             flush();
         }
         return true;

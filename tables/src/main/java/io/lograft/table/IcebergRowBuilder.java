@@ -35,6 +35,15 @@ final class IcebergRowBuilder {
         void beforeChange() throws IOException;
     }
 
+    /** Its message names the cure. */
+    static final class UnusableSetup extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UnusableSetup(DecodingOutcome.Undecodable bad) {
+            super("no value can be decoded: " + textOf(bad) + "; --accept-undecoded writes rows with errors instead");
+        }
+    }
+
     /** The key, the value or the message type, each of which fills its own columns of a row. */
     private static final class Part {
         final String errorPrefix;
@@ -88,25 +97,28 @@ final class IcebergRowBuilder {
     }
 
     /**
-     * Throws, and names the cure, if the records have values and a mistake of the setup spoils all of them. The round is
-     * then tried again, with the records that have come since.
+     * Throws if these are the table's first values, and a mistake of the setup spoils all of them. Later, such values
+     * cannot be told from stray ones, and become rows with errors.
      */
     void requireUsableSetup(Iterable<IcebergCommitRecordBuffer.Entry> records) throws IOException {
+        if (decoder.acceptsUndecoded()
+                || columns.hasValues()
+                || table.position().errorRows() > 0) {
+            return;
+        }
         DecodingOutcome.Undecodable first = null;
         for (IcebergCommitRecordBuffer.Entry record : records) {
             if (record.value() != null) {
-                if (decoder.acceptsUndecoded()
-                        || !(decoder.decodeValue(record.value(), record.headers())
-                                instanceof DecodingOutcome.Undecodable bad)
-                        || bad.cure() == null) {
+                if (!(decodeValue(record) instanceof DecodingOutcome.Undecodable bad) || bad.cure() == null) {
                     return;
                 }
-                first = first == null ? bad : first;
+                // Most big-endian longs, such as times, begin like a schema id.
+                boolean mayBeLong = bad.schemaId() != null && record.value().length == Long.BYTES;
+                first = first == null && !mayBeLong ? bad : first;
             }
         }
         if (first != null) {
-            throw new IOException("no new value can be decoded: " + textOf(first)
-                    + "; --accept-undecoded writes rows with errors instead");
+            throw new UnusableSetup(first);
         }
     }
 
@@ -185,8 +197,7 @@ final class IcebergRowBuilder {
 
     /** Returns the top-level columns of a value: its fields, or a single column named {@code value}. */
     private static TableValueType.Struct columnsOfValue(TableValueType shape) {
-        return structOf(shape)
-                .orElseGet(() -> new TableValueType.Struct(List.of(new TableValueType.Field("value", shape))));
+        return structOf(shape).orElseGet(() -> TableColumns.wholeValue(shape));
     }
 
     private static Optional<TableValueType.Struct> structOf(TableValueType shape) {

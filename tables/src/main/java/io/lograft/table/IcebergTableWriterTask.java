@@ -3,6 +3,7 @@ package io.lograft.table;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
+import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.table.commit.IcebergCommittedOffsets;
@@ -10,6 +11,7 @@ import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicState;
+import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergErrorRowReplacer;
 import io.lograft.table.lake.IcebergTable;
@@ -244,6 +246,13 @@ final class IcebergTableWriterTask implements Runnable {
             // The next round reads the first half of these records again.
             roundRecordsMax = round.records().size() / 2;
             return;
+        } catch (IcebergRowBuilder.UnusableSetup unusable) {
+            // A round may end long before the first value that can be decoded.
+            if (!source.anyOfNewest(topicState, this::isDecodable)) {
+                throw unusable;
+            }
+            decoding.acceptUndecoded();
+            return;
         } finally {
             setup.memory().hold(-round.sizeBytes());
         }
@@ -256,6 +265,11 @@ final class IcebergTableWriterTask implements Runnable {
         setup.start().roundSucceeded();
         reportBlockedReason(topicState);
         isAtEnd |= hasCaughtUp && goal.left(proven) == 0;
+    }
+
+    private boolean isDecodable(ConsumerRecord record) throws IOException {
+        return record.value() != null
+                && decoding.decodeValue(record.value(), record.headers()) instanceof DecodingOutcome.Decoded;
     }
 
     /** Returns true if the backlog has been read. */

@@ -16,6 +16,7 @@ import io.lograft.model.TopicPartition;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.table.commit.TableSourceTopicState;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,16 @@ final class TableSourceTopicReader implements AutoCloseable {
             return Integer.MAX_VALUE;
         }
     };
+
+    /** A partition's last offsets may be transaction markers or tombstones. */
+    private static final int NEWEST_OFFSETS = 10;
+
+    private static final Duration NEWEST_WAIT = Duration.ofSeconds(10);
+
+    /** A condition that may need the schema registry. */
+    interface RecordCondition {
+        boolean holdsFor(ConsumerRecord record) throws IOException;
+    }
 
     /** The first offset of a partition at which it differs from what was read. */
     record Divergence(int partition, long offset) {
@@ -121,6 +132,30 @@ final class TableSourceTopicReader implements AutoCloseable {
                 .map(partition -> new TopicPartition(topic, partition))
                 .toList());
         start.forEach(this::seek);
+    }
+
+    /** Returns true if one of the last records of any partition meets the condition. It moves the positions. */
+    boolean anyOfNewest(TableSourceTopicState state, RecordCondition condition) throws IOException {
+        Map<Integer, TableSourceOffset> start = new HashMap<>();
+        state.logs()
+                .forEach((partition, log) ->
+                        start.put(partition, TableSourceOffset.at(Math.max(log.start(), log.end() - NEWEST_OFFSETS))));
+        startAt(state.origin(), start, prefetchBytes);
+        long startNs = System.nanoTime();
+        while (!hasReachedEnds(state) && System.nanoTime() - startNs < NEWEST_WAIT.toNanos()) {
+            for (ConsumerRecord record : poll(Duration.ofMillis(100))) {
+                if (condition.holdsFor(record)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean hasReachedEnds(TableSourceTopicState state) {
+        return marks().entrySet().stream()
+                .allMatch(mark -> mark.getValue().offset()
+                        >= state.logs().get(mark.getKey()).end());
     }
 
     void seek(int partition, TableSourceOffset mark) {

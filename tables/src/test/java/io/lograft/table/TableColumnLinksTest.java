@@ -86,6 +86,23 @@ class TableColumnLinksTest {
     }
 
     @Test
+    void aRecordKeepsItsColumnsBesideABranchWithTheSameFields() throws Exception {
+        String payment = "{'type':'record','name':'Payment','fields':[{'name':'sum','type':'int'}]}";
+        String union = "[" + payment.replace("Payment", "Refund") + "," + payment + "]";
+        // These are the second branch with the sum 2, and the first with 3.
+        byte[] paid = {2, 4};
+        byte[] refunded = {0, 6};
+        rig.schema(AVRO, payment).value("{'sum':1}");
+        rig.avroFields("{'name':'pay','type':" + payment + "}").value("{'pay':{'sum':1}}");
+        rig.schema(AVRO, union).payload(paid).payload(refunded);
+        rig.avroFields("{'name':'pay','type':" + union + "}").payload(paid).payload(refunded);
+
+        assertThat(rig.rows())
+                .containsExactly(
+                        "(sum=1)", "(pay=(sum=1))", "(sum=2)", "(Refund=(sum=3))", "(pay=(sum=2))", "(pay__Refund=(sum=3))");
+    }
+
+    @Test
     void aUnionBecomesOneOfItsBranches() throws Exception {
         rig.avroFields("{'name':'pay','type':[" + CASH + "," + CARD + "]},{'name':'n','type':['int','string']}")
                 .value("{'pay':{'last':1},'n':1}");

@@ -1,6 +1,7 @@
 package io.lograft.table;
 
 import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
+import static io.lograft.broker.schema.format.SchemaFormat.JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,10 +32,78 @@ class TableDecodingTest {
         rig.avroFields("{'name':'id','type':'int'}");
         assertThat(rig.rows()).containsExactly("()", "(id=7)");
 
+        rig.plain("{'id':8}").commit();
+        rig.raw(SchemaEnvelope.prefixed(99, new byte[] {14}));
+        assertThat(rig.rows().subList(2, 4)).as("stray values").allMatch(row -> row.startsWith("(_error="));
+    }
+
+    @Test
+    void aForgottenSubjectWaitsOnlyBeforeTheFirstValue() throws Exception {
+        rig.avroFields("{'name':'id','type':'int'}").raw(null).commit();
         rig.plain("{'id':8}");
         assertThatThrownBy(rig::commit).hasMessageContaining("--subject orders-value");
+
         rig.acceptsUndecoded = true;
-        assertThat(rig.rows()).last().asString().startsWith("(_error=it names no schema");
+        rig.commit();
+        rig.acceptsUndecoded = false;
+        assertThat(rig.plain("{'id':9}").rows()).hasSize(3).last().asString().startsWith("(_error=it names no schema");
+    }
+
+    @Test
+    void longsThatLookLikeIdsDoNotWait() throws Exception {
+        rig.raw(ByteBuffer.allocate(Long.BYTES).putLong(1_731_508_712_229L).array());
+
+        assertThat(rig.rows()).singleElement().asString().contains("_raw=0000019325");
+    }
+
+    @Test
+    void avroVersionsThatOnlyRenameAFieldAgree() throws Exception {
+        rig.subject = Optional.of("orders-value");
+        rig.avroFields("{'name':'a','type':'int'}");
+        rig.avroFields("{'name':'b','type':'int','aliases':['a']}");
+        rig.avroFields("{'name':'c','type':'int','aliases':['b']}");
+
+        assertThat(rig.raw(rig.payloadOf("{'c':7}")).rows()).containsExactly("(c=7)");
+    }
+
+    @Test
+    void aStrayValueDoesNotEndTheColumnsOfConnectsJson() throws Exception {
+        String good = CONNECT.formatted("{'field':'value','type':'bytes'}", "{'value':'AQ=='}");
+        rig.plain(good).commit();
+        rig.plain("test").commit();
+
+        assertThat(rig.plain(good).rows())
+                .map(row -> row.replaceAll("=it .* _raw", " _raw"))
+                .containsExactly("(value=01)", "(_error _raw=74657374)", "(value=01)");
+    }
+
+    @Test
+    void connectsJsonGetsColumnsAlsoAfterAFirstValueOfBytes() throws Exception {
+        rig.plain("test").commit();
+        rig.plain(CONNECT.formatted("{'field':'id','type':'int32'}", "{'id':1}"));
+
+        assertThat(rig.rows()).containsExactly("(value=74657374)", "(id=1)");
+    }
+
+    @Test
+    void aChoiceOfObjectsWithAPropertyNamedValueKeepsItsColumns() throws Exception {
+        String object = "{'type':'object','properties':{'id':{'type':'integer'},'value':{'type':'%s'}}}";
+        rig.schema(JSON, "{'anyOf':[" + object.formatted("string") + "," + object.formatted("number") + "]}");
+        rig.value("{'id':1,'value':2}").commit();
+
+        assertThat(rig.value("{'id':1,'value':2}").rows()).hasSize(2).containsOnly("(id=1 value=2)");
+    }
+
+    @Test
+    void keysStayBytesIfTheirSchemasMayNotBeRead() throws Exception {
+        byte[] key = rig.schema(AVRO, "'long'").encoded("5");
+        byte[] value = rig.schema(AVRO, "'int'").encoded("1");
+        rig.hasKeySubject = true;
+        rig.deniedPath = "/subjects/orders-key/";
+        rig.keyed(key, value).commit();
+        rig.deniedPath = "/schemas/ids/1";
+
+        assertThat(rig.keyed(key, value).rows()).containsExactly("(value=1)", "(value=1)");
     }
 
     @Test
@@ -47,8 +116,9 @@ class TableDecodingTest {
 
         rig.avroFields("{'name':'tax','type':'int'},{'name':'net','type':'int'}")
                 .raw(first);
-        assertThatThrownBy(rig::commit).hasMessageContainingAll("versions 1 and 3", "--subject-version");
+        assertThat(rig.rows().getLast()).contains("_error=versions 1 and 3", "--subject-version");
         rig.subjectVersion = Optional.of(1);
+        assertThat(decodeAgain()).isOne();
 
         assertThat(rig.rows()).containsExactly("(net=100 tax=19)", "(net=1 tax=2 tip=3)", "(net=100 tax=19)");
     }

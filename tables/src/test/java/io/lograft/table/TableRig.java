@@ -1,6 +1,7 @@
 package io.lograft.table;
 
 import com.google.gson.JsonObject;
+import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
@@ -40,6 +41,7 @@ final class TableRig {
     boolean acceptsUndecoded;
     boolean hasKeySubject;
     boolean isRegistryDown;
+    String deniedPath;
     IcebergTableLayout layout = new IcebergTableLayout(Optional.empty(), Map.of());
 
     private final List<ParsedSchema> schemas = new ArrayList<>();
@@ -116,6 +118,9 @@ final class TableRig {
     private String answer(String path) throws IOException {
         if (isRegistryDown) {
             throw new IOException("the registry is down");
+        }
+        if (deniedPath != null && path.startsWith(deniedPath)) {
+            throw new ExternalSchemaRegistry.Denied("this user may not read " + path);
         }
         if (path.contains("-key/") && !hasKeySubject) {
             return null;

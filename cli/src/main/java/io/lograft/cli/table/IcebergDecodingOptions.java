@@ -30,7 +30,7 @@ final class IcebergDecodingOptions {
 
     @Option(
             names = "--accept-undecoded",
-            description = "Write rows with errors, instead of waiting, if no new value has a usable schema.")
+            description = "Write rows with errors, instead of waiting, if no value of a new table has a usable schema.")
     private boolean acceptsUndecoded;
 
     @Option(names = "--decode-again", description = "At the start, decode the rows that have an error again.")

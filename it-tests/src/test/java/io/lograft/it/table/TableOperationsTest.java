@@ -106,6 +106,21 @@ class TableOperationsTest {
                 .containsPattern("clicks +2 +0 ");
     }
 
+    @Test
+    void valuesWithoutASchemaDoNotHoldUpTheNewerOnes() throws Exception {
+        first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
+        operator.runs("topic create clicks -p 1");
+        operator.runs("schema register clicks-value "
+                + Files.writeString(directory.resolve("click.json"), "{\"type\":\"object\"}"));
+        // These are more than one round can hold.
+        operator.pipes(("x".repeat(100_000) + "\n").repeat(1_500), "produce clicks");
+        operator.pipes("\0\0\0\0\1{}\n", "produce clicks");
+
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), "--topic clicks --to " + directory.resolve("lake"))
+                        .orFail())
+                .containsPattern("clicks +1,?501 +1,?500 ");
+    }
+
     private static void stop(Process worker) throws InterruptedException {
         worker.destroy();
         assertThat(worker.waitFor(Operator.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();

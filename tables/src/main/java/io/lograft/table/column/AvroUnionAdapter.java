@@ -19,6 +19,9 @@ import org.apache.iceberg.types.Types;
 final class AvroUnionAdapter {
     private static final String BRANCH = "(type ";
 
+    /** This is more than a record can have fields. */
+    private static final long FIT_WEIGHT = 1 << 20;
+
     /**
      * A field in the form that the table has for it.
      *
@@ -65,7 +68,7 @@ final class AvroUnionAdapter {
      */
     static Optional<TableValueType.Field> topLevelBranch(TableValueType.Struct union, TableColumnResolver top) {
         ToLongFunction<TableValueType.Field> fit =
-                branch -> branch.shape() instanceof TableValueType.Struct record ? countWithColumns(record, top) : 0;
+                branch -> branch.shape() instanceof TableValueType.Struct record ? fitOfRecord(record, top) : 0;
         return union.fields().stream()
                 .filter(branch -> top.columnsOf(branch).isEmpty() && fit.applyAsLong(branch) > 0)
                 .max(Comparator.comparingLong(fit));
@@ -79,10 +82,14 @@ final class AvroUnionAdapter {
                 .toList();
     }
 
-    private static long countWithColumns(TableValueType.Struct struct, TableColumnResolver resolver) {
-        return struct.fields().stream()
+    /** The record's name counts most, then its fields that have columns, and then how few have none. */
+    private static long fitOfRecord(TableValueType.Struct struct, TableColumnResolver resolver) {
+        long withColumns = struct.fields().stream()
                 .filter(field -> !resolver.columnsOf(field).isEmpty())
                 .count();
+        long without = struct.fields().size() - withColumns;
+        long byName = resolver.hasHadRecord(struct.recordName()) ? 1 : 0;
+        return withColumns == 0 ? 0 : (byName * FIT_WEIGHT + withColumns) * FIT_WEIGHT - without;
     }
 
     private static Adapted branch(TableValueType.Field field, TableValueType.Field branch, int index) {
@@ -98,7 +105,9 @@ final class AvroUnionAdapter {
 
     private static Adapted asUnion(TableValueType.Field field) {
         TableValueType union = new TableValueType.Struct(
-                List.of(new TableValueType.Field(field.branchName(), TableValueType.innermost(field.shape()))), true);
+                List.of(new TableValueType.Field(field.branchName(), TableValueType.innermost(field.shape()))),
+                true,
+                "");
         return new Adapted(
                 new TableValueType.Field(field.name(), withInnermost(field.shape(), union), "", field.aliases(), ""),
                 value -> convertInnermost(field.shape(), value, branch -> new Object[] {branch}));
@@ -121,7 +130,7 @@ final class AvroUnionAdapter {
             case TableValueType.MapOf map ->
                 fit(map.value(), type.asMapType().fields().getLast());
             case TableValueType.Struct struct ->
-                countWithColumns(struct, new TableColumnResolver(table, column.fieldId(), type.asStructType()));
+                fitOfRecord(struct, new TableColumnResolver(table, column.fieldId(), type.asStructType()));
             case TableValueType.Scalar scalar -> scalar.type().equals(type) ? 2 : 1;
             default -> 1;
         };

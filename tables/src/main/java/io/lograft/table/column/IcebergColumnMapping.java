@@ -105,6 +105,13 @@ public final class IcebergColumnMapping {
                 slots.add(new Slot(indexes.get(at), adapted.get(at).fromValue(), position, conversion));
             }
         }
+        String recordName = topLevel.map(branch -> (TableValueType.Struct) branch.shape())
+                .orElse(shape)
+                .recordName();
+        if (!recordName.isEmpty() && !slots.isEmpty() && !resolver.hasHadRecord(recordName)) {
+            // The last link is that of the last slot.
+            links.add(links.removeLast().withAlias(TableColumnLink.aliasOfRecord(recordName)));
+        }
         return new Fields(Types.StructType.of(columns), slots);
     }
 

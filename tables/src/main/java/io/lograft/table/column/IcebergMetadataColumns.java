@@ -85,9 +85,12 @@ public final class IcebergMetadataColumns {
 
     /** Keeps top-level metadata columns and the fields of values apart, even if they have the same name. */
     static boolean mayFill(TableValueType.Field field, TableColumnLink link) {
-        return isOwn(field)
-                ? link.aliases().contains(field.identity())
-                : !isInEveryTable(link.name()) && link.aliases().stream().noneMatch(alias -> alias.endsWith(OF_RECORD));
+        return isOwn(field) ? link.aliases().contains(field.identity()) : isOfValue(link);
+    }
+
+    /** Returns true if a top-level column is no metadata column. */
+    static boolean isOfValue(TableColumnLink link) {
+        return !isInEveryTable(link.name()) && link.aliases().stream().noneMatch(alias -> alias.endsWith(OF_RECORD));
     }
 
     /** Returns true if no new column of a record's value may have this name. */

@@ -19,6 +19,9 @@ import org.apache.iceberg.types.Types;
 record TableColumnLink(int id, int parentId, String name, boolean isJson, List<String> aliases, String unit) {
     static final int TOP = -1;
 
+    /** The alias of a column such as {@code value} or {@code value__json} that the table had before it stored links. */
+    static final String INHERITED = "(inherited)";
+
     private static final int ALIASES_MAX = 100;
     private static final String JSON_DOC = "JSON text";
     private static final Pattern IDENTITY = Pattern.compile("\\((field \\d+|type \\S+|\\w+) of [^)]+\\)");
@@ -45,6 +48,11 @@ record TableColumnLink(int id, int parentId, String name, boolean isJson, List<S
         }
         String owner = field.identity().substring(field.identity().indexOf(" of "));
         return aliases.stream().anyMatch(alias -> alias.endsWith(owner));
+    }
+
+    /** One column of a struct has this alias if the Avro record of this name has filled the struct. */
+    static String aliasOfRecord(String recordName) {
+        return "(record " + recordName + ")";
     }
 
     TableColumnLink withAlias(String alias) {

@@ -97,6 +97,11 @@ final class TableColumnResolver {
         return null;
     }
 
+    /** Returns true if the Avro record of this name has filled the struct. */
+    boolean hasHadRecord(String recordName) {
+        return index.containsKey(new Key(Match.IDENTITY, TableColumnLink.aliasOfRecord(recordName)));
+    }
+
     /** Returns the columns that the field has had, whatever their types are. */
     List<Types.NestedField> columnsOf(TableValueType.Field field) {
         return candidates(field).stream()

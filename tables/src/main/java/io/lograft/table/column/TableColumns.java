@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
@@ -30,6 +31,13 @@ public final class TableColumns {
     /** In a path, this stands for the elements of a list or the values of a map. */
     public static final String ELEMENT = "[]";
 
+    /** The name of the column for a value that has no fields. */
+    public static final String VALUE = "value";
+
+    /** The identity that tells such a column from that of a field with the same name. */
+    private static final String WHOLE_VALUE = "(all of the value)";
+
+    private static final Pattern VALUE_NAMES = Pattern.compile(VALUE + "(__\\w+)?");
     private static final Pattern SUFFIX = Pattern.compile("__(json|struct|list|map)(_\\d+)?$");
 
     private final Schema schema;
@@ -76,6 +84,11 @@ public final class TableColumns {
                         .filter(old -> old.parentId() == id && old.name().equals(column.name()))
                         .findFirst()
                         .orElseGet(() -> TableColumnLink.of(id, column));
+                if (stored == null
+                        && id == TableColumnLink.TOP
+                        && VALUE_NAMES.matcher(column.name()).matches()) {
+                    link = link.withAlias(TableColumnLink.INHERITED);
+                }
                 links.remove(link.id());
                 links.put(column.fieldId(), link.withId(column.fieldId()));
             }
@@ -115,11 +128,43 @@ public final class TableColumns {
         return jsonPaths.contains(path);
     }
 
-    /** Returns true if a top-level column was created with this name, and holds bytes. */
-    public boolean hasBinary(String name) {
+    /** Returns the type of a row's part that has a whole value in one column. */
+    public static TableValueType.Struct wholeValue(TableValueType shape) {
+        return new TableValueType.Struct(List.of(new TableValueType.Field(VALUE, shape, WHOLE_VALUE, Set.of(), "")));
+    }
+
+    /** Returns true if any value has had a column. */
+    public boolean hasValues() {
+        return linksIn(TableColumnLink.TOP).stream().anyMatch(IcebergMetadataColumns::isOfValue);
+    }
+
+    /** Returns true if values have had columns for their fields, and none has had a single column. */
+    public boolean hasOnlyFields() {
+        return hasValues() && topLinksWith(WHOLE_VALUE).findAny().isEmpty();
+    }
+
+    /** Returns true if the column {@value #VALUE} has whole values as bytes. */
+    public boolean hasWholeBytes() {
+        return topLinksWith(WHOLE_VALUE).anyMatch(link -> link.name().equals(VALUE) && isBinary(link));
+    }
+
+    /** Returns true if Lograft 0.5.0 has made a column {@value #VALUE} for bytes. */
+    public boolean hasInheritedBytes() {
+        return topLinksWith(TableColumnLink.INHERITED).anyMatch(this::isBinary);
+    }
+
+    /** Returns true if Lograft 0.5.0 has made a column {@value #VALUE} for JSON text. */
+    public boolean hasInheritedJson() {
+        return topLinksWith(TableColumnLink.INHERITED).anyMatch(TableColumnLink::isJson);
+    }
+
+    private Stream<TableColumnLink> topLinksWith(String alias) {
         return linksIn(TableColumnLink.TOP).stream()
-                .anyMatch(link ->
-                        link.name().equals(name) && Types.BinaryType.get().equals(schema.findType(link.id())));
+                .filter(link -> link.aliases().contains(alias));
+    }
+
+    private boolean isBinary(TableColumnLink link) {
+        return Types.BinaryType.get().equals(schema.findType(link.id()));
     }
 
     public Schema schema() {

@@ -45,10 +45,11 @@ public sealed interface TableValueType {
      * It has at least one field, because Parquet cannot write an empty group.
      *
      * @param isUnion true if the fields are the branches of an Avro union, of which each value has one
+     * @param recordName the name of an Avro record; otherwise empty
      */
-    record Struct(List<Field> fields, boolean isUnion) implements TableValueType {
+    record Struct(List<Field> fields, boolean isUnion, String recordName) implements TableValueType {
         public Struct(List<Field> fields) {
-            this(fields, false);
+            this(fields, false, "");
         }
     }
 

@@ -94,7 +94,7 @@ final class AvroTableRowReader implements PayloadTableRowReader {
             fields.add(new TableValueType.Field(
                     field.name(), parts.getLast().shape(), "", field.aliases(), branchName(field.schema())));
         }
-        return new AvroFieldDecoder(new TableValueType.Struct(fields), in -> {
+        return new AvroFieldDecoder(new TableValueType.Struct(fields, false, type.getFullName()), in -> {
             cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             for (int index = 0; index < values.length; index++) {
@@ -145,7 +145,7 @@ final class AvroTableRowReader implements PayloadTableRowReader {
             fields.add(new TableValueType.Field(name, parts.getLast().shape()));
         }
         int[] slots = all.stream().mapToInt(branches::indexOf).toArray();
-        return new AvroFieldDecoder(new TableValueType.Struct(fields, true), in -> {
+        return new AvroFieldDecoder(new TableValueType.Struct(fields, true, ""), in -> {
             int slot = slots[in.readIndex()];
             if (slot < 0) {
                 return null;

@@ -18,7 +18,7 @@ final class IcebergStructLimiter {
     /** Lograft 0.5.0 wrote a value with more fields as JSON text. */
     private static final int FORMER_FIELDS_MAX = 1_000;
 
-    private static final List<String> VALUE = List.of("value");
+    private static final List<String> VALUE = List.of(TableColumns.VALUE);
 
     private final TableColumns table;
     private final Deque<Object> open = new ArrayDeque<>();
@@ -48,8 +48,14 @@ final class IcebergStructLimiter {
         return compiled;
     }
 
+    /** Returns true if a choice of JSON objects stays text, as Lograft 0.5.0 wrote it. */
+    boolean keepsChoiceAsJson() {
+        // At the top level, the column "value" may also be that of a property.
+        return isJsonInTable() && (!path.isEmpty() || table.hasInheritedJson());
+    }
+
     /** Returns true if the table has only JSON text at the present place. */
-    boolean isJsonInTable() {
+    private boolean isJsonInTable() {
         return table.hasJson(column()) && !table.hasNested(column());
     }
 

@@ -87,7 +87,7 @@ final class JsonTableRowReader implements PayloadTableRowReader {
 
     private Part compile(JsonNode schema) {
         JsonSchemaColumnTypeResolver outline = new JsonSchemaColumnTypeResolver(document, schema);
-        if (outline.isMerged() && budget.isJsonInTable()) {
+        if (outline.isMerged() && budget.keepsChoiceAsJson()) {
             return AS_TEXT;
         }
         JsonNode annotations = outline.annotations();

@@ -1,5 +1,6 @@
 package io.lograft.table.decode;
 
+import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.PayloadDecodeException;
@@ -8,9 +9,12 @@ import io.lograft.client.LograftException;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Decodes the keys or the values of one topic by the schema ids that they name. It caches the compiled schemas. */
@@ -31,6 +35,9 @@ final class SchemaIdDecoder {
 
     private final Map<Key, String> unusable = new HashMap<>();
 
+    /** The schema ids that the registry has denied in this round. */
+    private final Set<String> denied = new HashSet<>();
+
     /** Null until this round has asked. */
     private Boolean hasSubject;
 
@@ -45,6 +52,7 @@ final class SchemaIdDecoder {
     /** Clears the cached registry lookups that may have changed. */
     void beginRound() {
         unusable.clear();
+        denied.clear();
         hasSubject = null;
     }
 
@@ -60,6 +68,26 @@ final class SchemaIdDecoder {
                 ? new DecodingOutcome.Undecodable(
                         id, unusable.get(key), "import the schemas, or give --value bytes if the values have none")
                 : DecodingOutcome.of(id, () -> reader.read(envelope));
+    }
+
+    /** Returns empty if the worker may not read the schema. */
+    Optional<DecodingOutcome> decodeIfPermitted(SchemaEnvelope envelope, List<RecordHeader> headers)
+            throws IOException {
+        if (denied.contains(envelope.schemaId())) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(decode(envelope, headers));
+        } catch (IOException failed) {
+            if (!isDenial(failed)) {
+                throw failed;
+            }
+            if (denied.size() == UNUSABLE_MAX) {
+                denied.clear();
+            }
+            denied.add(envelope.schemaId());
+            return Optional.empty();
+        }
     }
 
     private void fetch(Key key, SchemaEnvelope envelope) throws IOException {
@@ -97,11 +125,16 @@ final class SchemaIdDecoder {
             return true;
         } catch (IOException failed) {
             // Reading a topic without schemas needs no permission on the registry.
-            if (failed.getCause() instanceof LograftException refusal
-                    && refusal.code().isDenial()) {
+            if (isDenial(failed)) {
                 return false;
             }
             throw failed;
         }
+    }
+
+    private static boolean isDenial(IOException failed) {
+        return failed instanceof ExternalSchemaRegistry.Denied
+                || (failed.getCause() instanceof LograftException refusal
+                        && refusal.code().isDenial());
     }
 }

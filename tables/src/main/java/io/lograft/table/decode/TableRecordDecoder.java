@@ -32,8 +32,12 @@ public final class TableRecordDecoder {
 
     private TableColumns table;
 
-    /** True if the table has values without a schema as bytes. Further ones then stay in that column. */
-    private boolean hasBytes;
+    // These describe the table's columns, and are asked for each value without a schema.
+    private boolean hasInheritedBytes;
+    private boolean hasWholeBytes;
+    private boolean hasOnlyFields;
+
+    private boolean acceptsUndecoded;
 
     /** Null until this round needs it. */
     private SubjectDecoder bySubject;
@@ -49,6 +53,7 @@ public final class TableRecordDecoder {
         this.topic = topic;
         this.subject = subject;
         this.options = options;
+        acceptsUndecoded = options.acceptsUndecoded();
         valueBudgets = () -> new IcebergStructLimiter(table, List.of());
         Supplier<IcebergStructLimiter> keyBudgets =
                 () -> new IcebergStructLimiter(table, List.of(IcebergMetadataColumns.KEY_VALUE));
@@ -68,12 +73,19 @@ public final class TableRecordDecoder {
     /** Tells the decoder which columns the table has, so that fields keep their forms. */
     public void useColumns(TableColumns columns) {
         table = columns;
-        hasBytes = columns.hasBinary("value");
+        hasInheritedBytes = columns.hasInheritedBytes();
+        hasWholeBytes = columns.hasWholeBytes();
+        hasOnlyFields = columns.hasOnlyFields();
     }
 
     /** Returns true if a round may be written even if a mistake of the setup spoils all its values. */
     public boolean acceptsUndecoded() {
-        return options.acceptsUndecoded();
+        return acceptsUndecoded;
+    }
+
+    /** Notes that the topic has a value that can be decoded, so that the others are no reason to wait. */
+    public void acceptUndecoded() {
+        acceptsUndecoded = true;
     }
 
     public DecodingOutcome decodeValue(byte[] value, List<RecordHeader> headers) throws IOException {
@@ -82,7 +94,7 @@ public final class TableRecordDecoder {
             case JSON ->
                 json(value)
                         .orElseGet(() -> new DecodingOutcome.Undecodable(null, "it is no JSON object or array", null));
-            case TEXT -> DecodingOutcome.of(null, () -> SchemalessJsonReader.text(value));
+            case TEXT -> text(value);
             case BYTES -> bytes(value);
         };
     }
@@ -116,7 +128,16 @@ public final class TableRecordDecoder {
                     "it names no schema",
                     "--subject " + KeyOrValue.VALUE.subject(topic) + " decodes such values");
         }
-        return hasBytes ? bytes(value) : json(value).orElseGet(() -> bytes(value));
+        if (hasInheritedBytes) {
+            return bytes(value);
+        }
+        Optional<SchemalessJsonReader.Document> document = SchemalessJsonReader.parse(value);
+        if (document.isEmpty()) {
+            return hasOnlyFields
+                    ? new DecodingOutcome.Undecodable(null, "it names no schema, and is no JSON object or array", null)
+                    : bytes(value);
+        }
+        return connectJson(jsonValues, document.get()).orElseGet(() -> hasWholeBytes ? bytes(value) : text(value));
     }
 
     private Optional<DecodingOutcome> json(byte[] value) throws IOException {
@@ -124,8 +145,7 @@ public final class TableRecordDecoder {
         if (document.isEmpty()) {
             return Optional.empty();
         }
-        return connectJson(jsonValues, document.get())
-                .or(() -> Optional.of(DecodingOutcome.of(null, () -> SchemalessJsonReader.text(value))));
+        return connectJson(jsonValues, document.get()).or(() -> Optional.of(text(value)));
     }
 
     private static Optional<DecodingOutcome> connectJson(
@@ -133,22 +153,27 @@ public final class TableRecordDecoder {
         return json.readerOf(document).map(reader -> DecodingOutcome.of(null, () -> reader.read(document.payload())));
     }
 
+    private static DecodingOutcome text(byte[] value) {
+        return DecodingOutcome.of(null, () -> SchemalessJsonReader.text(value));
+    }
+
     private static DecodingOutcome bytes(byte[] value) {
         return new DecodingOutcome.Decoded(null, new DecodedTableRow(TableValueType.BINARY, ByteBuffer.wrap(value)));
     }
 
-    /** Returns empty for a key that has no schema. */
+    /** Returns empty for a key that has no schema, and by default also if the worker may not read that schema. */
     public Optional<DecodingOutcome> decodeKey(byte[] key, List<RecordHeader> headers) throws IOException {
         if (key == null || options.key() == KeyFormat.BYTES) {
             return Optional.empty();
         }
         Optional<SchemaEnvelope> named = SchemaEnvelope.of(KeyOrValue.KEY, ByteBuffer.wrap(key), headers);
         if (named.isPresent()) {
+            if (options.key() == KeyFormat.SCHEMA) {
+                return Optional.of(keysById.decode(named.get(), headers));
+            }
             // A binary key, such as a long, often looks like a schema id.
-            boolean hasSchema = options.key() == KeyFormat.SCHEMA
-                    || named.get().afterIdInHeader() != null
-                    || keysById.hasUsualSubject();
-            return hasSchema ? Optional.of(keysById.decode(named.get(), headers)) : Optional.empty();
+            boolean hasSchema = named.get().afterIdInHeader() != null || keysById.hasUsualSubject();
+            return hasSchema ? keysById.decodeIfPermitted(named.get(), headers) : Optional.empty();
         }
         Optional<SchemalessJsonReader.Document> document = SchemalessJsonReader.parse(key);
         return document.isEmpty() ? Optional.empty() : connectJson(jsonKeys, document.get());

@@ -12,4 +12,13 @@ public interface ExternalSchemaRegistry {
      * @throws IOException with a message for users, if the registry is unreachable or refuses the request
      */
     String fetch(String path) throws IOException;
+
+    /** The registry knows the user, who lacks the right to this request. */
+    final class Denied extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public Denied(String message) {
+            super(message);
+        }
+    }
 }

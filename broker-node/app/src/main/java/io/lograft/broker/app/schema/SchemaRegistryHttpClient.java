@@ -38,14 +38,17 @@ public record SchemaRegistryHttpClient(List<SchemaRegistryUrl> addresses, Option
     @Override
     public String fetch(String path) throws IOException {
         List<String> failures = new ArrayList<>();
+        boolean isDenied = false;
         for (SchemaRegistryUrl address : addresses) {
             try {
                 return fetch(address, path);
             } catch (IOException | IllegalArgumentException failure) {
                 failures.add("the schema registry at " + address + " cannot be used: " + explain(failure));
+                isDenied |= failure instanceof Denied;
             }
         }
-        throw new IOException(String.join("; ", failures));
+        String message = String.join("; ", failures);
+        throw isDenied ? new Denied(message) : new IOException(message);
     }
 
     private String fetch(SchemaRegistryUrl address, String path) throws IOException {
@@ -66,7 +69,7 @@ public record SchemaRegistryHttpClient(List<SchemaRegistryUrl> addresses, Option
                 case HttpURLConnection.HTTP_FORBIDDEN -> {
                     // A user may have the right to a schema, but not to the subject that was guessed from the topic.
                     if (!path.contains("&subject=")) {
-                        throw new IOException("this user may not read " + path + " (status 403)");
+                        throw new Denied("this user may not read " + path + " (status 403)");
                     }
                     yield null;
                 }
