@@ -99,7 +99,12 @@ class TableColumnLinksTest {
 
         assertThat(rig.rows())
                 .containsExactly(
-                        "(sum=1)", "(pay=(sum=1))", "(sum=2)", "(Refund=(sum=3))", "(pay=(sum=2))", "(pay__Refund=(sum=3))");
+                        "(sum=1)",
+                        "(pay=(sum=1))",
+                        "(sum=2)",
+                        "(Refund=(sum=3))",
+                        "(pay=(sum=2))",
+                        "(pay__Refund=(sum=3))");
     }
 
     @Test

@@ -95,7 +95,7 @@ class TableDecodingTest {
     }
 
     @Test
-    void keysStayBytesIfTheirSchemasMayNotBeRead() throws Exception {
+    void keysWhoseSchemasAreDeniedDoNotHoldUpTheValues() throws Exception {
         byte[] key = rig.schema(AVRO, "'long'").encoded("5");
         byte[] value = rig.schema(AVRO, "'int'").encoded("1");
         rig.hasKeySubject = true;
@@ -103,7 +103,12 @@ class TableDecodingTest {
         rig.keyed(key, value).commit();
         rig.deniedPath = "/schemas/ids/1";
 
-        assertThat(rig.keyed(key, value).rows()).containsExactly("(value=1)", "(value=1)");
+        assertThat(rig.keyed(key, value).rows())
+                .map(row -> row.replaceAll(" /schemas.* ", " "))
+                .containsExactly("(value=1)", "(_error=its key: this user may not read value=1)");
+
+        rig.deniedPath = "/schemas/ids/2";
+        assertThatThrownBy(rig.raw(value)::commit).hasMessageContaining("may not read");
     }
 
     @Test

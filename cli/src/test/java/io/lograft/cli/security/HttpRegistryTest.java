@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
+import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
@@ -94,6 +95,13 @@ final class HttpRegistryTest {
     }
 
     @Test
+    void tellsADenialFromOtherFailures() throws IOException {
+        assertThatThrownBy(() -> registry(url).fetch("/login")).isNotInstanceOf(ExternalSchemaRegistry.Denied.class);
+        Files.writeString(files.resolve("token"), "t");
+        assertThatThrownBy(() -> registry(url).fetch("/denied")).isInstanceOf(ExternalSchemaRegistry.Denied.class);
+    }
+
+    @Test
     void saysWhichFileIsMissing() throws IOException {
         Files.delete(files.resolve("ca.crt"));
         assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("not trusted; put its authority");
@@ -133,7 +141,8 @@ final class HttpRegistryTest {
                             .getName()
                     : exchange.getRequestHeaders().getFirst("Authorization");
             exchange.getResponseHeaders().add("Location", "/login");
-            exchange.sendResponseHeaders(body == null ? 401 : path.equals("/moved") ? 302 : 200, 0);
+            int status = Map.of("/moved", 302, "/denied", 403).getOrDefault(path, 200);
+            exchange.sendResponseHeaders(body == null ? 401 : status, 0);
             exchange.getResponseBody().write(String.valueOf(body).getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -119,8 +119,8 @@ class TableFromDebeziumTest {
 
         // Older rows may have no decoded key. The even ones of these were updated later, and the others never.
         String partlyDecoded = "(SELECT after, op, _key, _timestamp, _partition_id, _epoch, _offset, CASE WHEN op = 'r'"
-                + " AND (after.id % 2 = 0 OR after.id IN (11, 19, 23)) THEN NULL ELSE _key_value END AS _key_value FROM "
-                + TABLE + ")";
+                + " AND (after.id % 2 = 0 OR after.id IN (11, 19, 23)) THEN NULL ELSE _key_value END AS _key_value"
+                + " FROM " + TABLE + ")";
         spark.run(blockOfGuide("sql").replace(TABLE, partlyDecoded));
         assertThat(spark.run(query)).isEqualTo(expected);
     }

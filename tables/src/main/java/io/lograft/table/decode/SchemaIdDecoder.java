@@ -9,12 +9,9 @@ import io.lograft.client.LograftException;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** Decodes the keys or the values of one topic by the schema ids that they name. It caches the compiled schemas. */
@@ -35,9 +32,6 @@ final class SchemaIdDecoder {
 
     private final Map<Key, String> unusable = new HashMap<>();
 
-    /** The schema ids that the registry has denied in this round. */
-    private final Set<String> denied = new HashSet<>();
-
     /** Null until this round has asked. */
     private Boolean hasSubject;
 
@@ -52,7 +46,6 @@ final class SchemaIdDecoder {
     /** Clears the cached registry lookups that may have changed. */
     void beginRound() {
         unusable.clear();
-        denied.clear();
         hasSubject = null;
     }
 
@@ -70,26 +63,6 @@ final class SchemaIdDecoder {
                 : DecodingOutcome.of(id, () -> reader.read(envelope));
     }
 
-    /** Returns empty if the worker may not read the schema. */
-    Optional<DecodingOutcome> decodeIfPermitted(SchemaEnvelope envelope, List<RecordHeader> headers)
-            throws IOException {
-        if (denied.contains(envelope.schemaId())) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(decode(envelope, headers));
-        } catch (IOException failed) {
-            if (!isDenial(failed)) {
-                throw failed;
-            }
-            if (denied.size() == UNUSABLE_MAX) {
-                denied.clear();
-            }
-            denied.add(envelope.schemaId());
-            return Optional.empty();
-        }
-    }
-
     private void fetch(Key key, SchemaEnvelope envelope) throws IOException {
         try {
             readers.put(
@@ -102,7 +75,11 @@ final class SchemaIdDecoder {
             if (readers.size() > READERS_MAX) {
                 readers.pollFirstEntry();
             }
-        } catch (PayloadDecodeException missing) {
+        } catch (PayloadDecodeException | ExternalSchemaRegistry.Denied missing) {
+            // As with the built-in registry, a key whose schema is denied must not hold up the values.
+            if (missing instanceof ExternalSchemaRegistry.Denied && part == KeyOrValue.VALUE) {
+                throw missing;
+            }
             if (unusable.size() == UNUSABLE_MAX) {
                 unusable.clear();
             }
@@ -125,16 +102,12 @@ final class SchemaIdDecoder {
             return true;
         } catch (IOException failed) {
             // Reading a topic without schemas needs no permission on the registry.
-            if (isDenial(failed)) {
+            if (failed instanceof ExternalSchemaRegistry.Denied
+                    || (failed.getCause() instanceof LograftException refusal
+                            && refusal.code().isDenial())) {
                 return false;
             }
             throw failed;
         }
-    }
-
-    private static boolean isDenial(IOException failed) {
-        return failed instanceof ExternalSchemaRegistry.Denied
-                || (failed.getCause() instanceof LograftException refusal
-                        && refusal.code().isDenial());
     }
 }

@@ -161,19 +161,18 @@ public final class TableRecordDecoder {
         return new DecodingOutcome.Decoded(null, new DecodedTableRow(TableValueType.BINARY, ByteBuffer.wrap(value)));
     }
 
-    /** Returns empty for a key that has no schema, and by default also if the worker may not read that schema. */
+    /** Returns empty for a key that has no schema. */
     public Optional<DecodingOutcome> decodeKey(byte[] key, List<RecordHeader> headers) throws IOException {
         if (key == null || options.key() == KeyFormat.BYTES) {
             return Optional.empty();
         }
         Optional<SchemaEnvelope> named = SchemaEnvelope.of(KeyOrValue.KEY, ByteBuffer.wrap(key), headers);
         if (named.isPresent()) {
-            if (options.key() == KeyFormat.SCHEMA) {
-                return Optional.of(keysById.decode(named.get(), headers));
-            }
             // A binary key, such as a long, often looks like a schema id.
-            boolean hasSchema = named.get().afterIdInHeader() != null || keysById.hasUsualSubject();
-            return hasSchema ? keysById.decodeIfPermitted(named.get(), headers) : Optional.empty();
+            boolean hasSchema = options.key() == KeyFormat.SCHEMA
+                    || named.get().afterIdInHeader() != null
+                    || keysById.hasUsualSubject();
+            return hasSchema ? Optional.of(keysById.decode(named.get(), headers)) : Optional.empty();
         }
         Optional<SchemalessJsonReader.Document> document = SchemalessJsonReader.parse(key);
         return document.isEmpty() ? Optional.empty() : connectJson(jsonKeys, document.get());
