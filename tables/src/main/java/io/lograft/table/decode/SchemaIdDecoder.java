@@ -1,5 +1,6 @@
 package io.lograft.table.decode;
 
+import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.PayloadDecodeException;
@@ -74,7 +75,11 @@ final class SchemaIdDecoder {
             if (readers.size() > READERS_MAX) {
                 readers.pollFirstEntry();
             }
-        } catch (PayloadDecodeException missing) {
+        } catch (PayloadDecodeException | ExternalSchemaRegistry.Denied missing) {
+            // As with the built-in registry, a key whose schema is denied must not hold up the values.
+            if (missing instanceof ExternalSchemaRegistry.Denied && part == KeyOrValue.VALUE) {
+                throw missing;
+            }
             if (unusable.size() == UNUSABLE_MAX) {
                 unusable.clear();
             }
@@ -97,8 +102,9 @@ final class SchemaIdDecoder {
             return true;
         } catch (IOException failed) {
             // Reading a topic without schemas needs no permission on the registry.
-            if (failed.getCause() instanceof LograftException refusal
-                    && refusal.code().isDenial()) {
+            if (failed instanceof ExternalSchemaRegistry.Denied
+                    || (failed.getCause() instanceof LograftException refusal
+                            && refusal.code().isDenial())) {
                 return false;
             }
             throw failed;
