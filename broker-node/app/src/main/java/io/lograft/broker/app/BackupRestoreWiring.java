@@ -82,7 +82,7 @@ record BackupRestoreWiring(
                         parts.session()::barrier,
                         new RestorePointPeerClient(parts.peers())::query,
                         registry,
-                        () -> new SpillBuffer(parts.config().storage().directories())),
+                        () -> new SpillBuffer(new HealthySpillDirectories(parts.directories()))),
                 legacy,
                 config.backupInterval().toMillis());
         register(backups.points(), metrics);

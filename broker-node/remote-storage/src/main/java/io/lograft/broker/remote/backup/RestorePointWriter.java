@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.backup;
 
+import io.lograft.model.FutureErrors;
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
@@ -42,6 +43,7 @@ public final class RestorePointWriter implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePointWriter.class);
     private static final long TICK_MS = 500;
     private static final long SLOW_MS = 2_000;
+    private static final long DISK_WAIT_MS_MAX = 60_000;
     private static final int KEPT = 3;
     private static final int CALLERS_MAX = 32;
 
@@ -89,6 +91,11 @@ public final class RestorePointWriter implements ClusterTask {
 
     /** {@code number} is that of the first attempt that begins after the call. */
     private record Waiter(long number, long deadlineMs, CompletableFuture<PointOutcome> outcome) {}
+
+    @FunctionalInterface
+    private interface FileWork {
+        void run() throws IOException;
+    }
 
     private final BackupContext context;
     private final PointSources sources;
@@ -274,8 +281,11 @@ public final class RestorePointWriter implements ClusterTask {
         /** The last work that was begun. The encoder is in use only until that is over. */
         private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
 
-        /** The encoder's file has failed, so only a new attempt can succeed. Set on the encoder's thread. */
+        /** The encoder has failed or hangs, so only a new attempt can succeed. Also set on the encoder's thread. */
         private volatile boolean isBroken;
+
+        /** When the work that is awaited counts as hanging. Only work on the file has such a limit. */
+        private long hangsAtMs = Long.MAX_VALUE;
 
         private long delayedSinceMs = begunMs;
 
@@ -289,6 +299,9 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         void proceed() {
+            if (isWaiting && !isBroken && nowMs() >= hangsAtMs) {
+                markBroken("its disk does not answer");
+            }
             if (context.image().get().remote().isBeingRestored()) {
                 blockedReason = RestorePointBlockedReason.RESTORE;
             } else if (isBroken) {
@@ -334,23 +347,33 @@ public final class RestorePointWriter implements ClusterTask {
 
         private void encodePage() {
             List<BackedUpGroupOffset> offsets = draft.takeGroupOffsets();
-            Runnable encoding = () -> {
-                try {
-                    encoder.addGroups(offsets);
-                } catch (IOException failed) {
-                    throw fileFailed(failed);
-                }
-            };
-            await(
-                    CompletableFuture.runAsync(encoding, context.encoders()),
-                    RestorePointBlockedReason.DISK,
-                    this::proceed);
+            awaitFile(() -> encoder.addGroups(offsets), this::proceed);
         }
 
-        private UncheckedIOException fileFailed(IOException failure) {
+        /** Any failure ends the attempt, because the draft no longer has the offsets that the file may lack. */
+        private void awaitFile(FileWork work, Runnable then) {
+            Runnable unchecked = () -> {
+                try {
+                    work.run();
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+            };
+            // Unlike runAsync, this also turns a refusal of the executor into a failed future.
+            CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null)
+                    .thenRunAsync(unchecked, context.encoders())
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            markBroken(FutureErrors.unwrap(failure).toString());
+                        }
+                    });
+            await(outcome, RestorePointBlockedReason.DISK, then);
+            hangsAtMs = nowMs() + DISK_WAIT_MS_MAX;
+        }
+
+        private void markBroken(String reason) {
             isBroken = true;
-            LOG.warn("the temporary file of a restore point has failed: {}", failure.toString());
-            return new UncheckedIOException(failure);
+            LOG.warn("the temporary file of a restore point has failed: {}", reason);
         }
 
         /** The point comes last, so that the store has its topics, and the schemas of its records. */
@@ -363,7 +386,16 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         private void saveMetadata() {
-            await(metadata.save(), RestorePointBlockedReason.STORE, this::savePoint);
+            await(metadata.save(), RestorePointBlockedReason.STORE, this::forceFile);
+        }
+
+        /** This is a step of its own, because later points queue behind a save that hangs. */
+        private void forceFile() {
+            if (encoder.hasFile()) {
+                awaitFile(encoder::force, this::savePoint);
+            } else {
+                savePoint();
+            }
         }
 
         private void savePoint() {
@@ -391,10 +423,18 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         private List<ByteBuffer> encode(RestorePoint withoutGroups) {
+            boolean isEncoded = false;
             try {
-                return encoder.encode(withoutGroups);
+                List<ByteBuffer> parts = encoder.encode(withoutGroups);
+                isEncoded = true;
+                return parts;
             } catch (IOException failed) {
-                throw fileFailed(failed);
+                throw new UncheckedIOException(failed);
+            } finally {
+                // A failed read of the mapped file is an Error.
+                if (!isEncoded) {
+                    markBroken("the point cannot be encoded");
+                }
             }
         }
 
@@ -413,6 +453,7 @@ public final class RestorePointWriter implements ClusterTask {
         /** {@code cause} is shown only if the work fails or is slow, so that the shown cause of a long wait is steady. */
         private void await(CompletableFuture<?> work, RestorePointBlockedReason cause, Runnable then) {
             isWaiting = true;
+            hangsAtMs = Long.MAX_VALUE;
             lastWork = work;
             context.loop().schedule(SLOW_MS, () -> blockedReason = work.isDone() ? blockedReason : cause);
             var unused = work.whenComplete((done, failure) -> context.loop().execute(() -> {

@@ -32,6 +32,15 @@ public final class RestorePointEncoder implements AutoCloseable {
         offsetCount += offsets.size();
     }
 
+    public boolean hasFile() {
+        return groups.hasFile();
+    }
+
+    /** See {@link SpillBuffer#force}. */
+    public void force() throws IOException {
+        groups.force();
+    }
+
     /** Returns the parts of this point with the added offsets, capped at its ends. They are valid until {@link #close}. */
     public List<ByteBuffer> encode(RestorePoint withoutGroups) throws IOException {
         capAt(withoutGroups.ends());
@@ -43,6 +52,7 @@ public final class RestorePointEncoder implements AutoCloseable {
     /** After an unclean election, a position beyond the end would skip the records that are uploaded next. */
     private void capAt(Map<PartitionId, Long> ends) throws IOException {
         ByteBuffer offsets = groups.content();
+        boolean isChanged = false;
         while (offsets.hasRemaining()) {
             skipText(offsets);
             PartitionId id = new PartitionId(new TopicId(offsets.getLong(), offsets.getLong()), offsets.getInt());
@@ -51,8 +61,12 @@ public final class RestorePointEncoder implements AutoCloseable {
             if (offsets.getLong() > end) {
                 groups.overwrite(
                         position, ByteBuffer.allocate(Long.BYTES).putLong(end).array());
+                isChanged = true;
             }
             skipText(offsets);
+        }
+        if (isChanged) {
+            groups.force();
         }
     }
 

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 
 /**
@@ -21,7 +20,13 @@ public final class SpillBuffer implements AutoCloseable {
     /** The JDK copies through a direct buffer of the same size, which the thread then keeps. */
     private static final int WRITE_BYTES_MAX = 64 << 10;
 
-    private final List<Path> directories;
+    /** Returns the directories for the file, in the order in which they are tried. It may block. */
+    @FunctionalInterface
+    public interface Directories {
+        List<Path> get() throws IOException;
+    }
+
+    private final Directories directories;
 
     private byte[] heap = new byte[0];
     private int sizeBytes;
@@ -34,9 +39,20 @@ public final class SpillBuffer implements AutoCloseable {
 
     private ByteBuffer mapped;
 
-    /** The file goes to the directory with the most free space that takes it. */
-    public SpillBuffer(List<Path> directories) {
+    /** The file goes to the first directory that takes it. */
+    public SpillBuffer(Directories directories) {
         this.directories = directories;
+    }
+
+    public boolean hasFile() {
+        return file != null;
+    }
+
+    /** Writes the file to its disk. After a write that has failed unnoticed, a read would return other bytes. */
+    public void force() throws IOException {
+        if (file != null) {
+            file.force(false);
+        }
     }
 
     public void append(byte[] bytes) throws IOException {
@@ -55,12 +71,7 @@ public final class SpillBuffer implements AutoCloseable {
 
     private void spill() throws IOException {
         IOException failure = new IOException("there is no directory for a temporary file");
-        List<Path> byFreeSpace = directories.stream()
-                .map(directory -> Map.entry(directory, directory.toFile().getUsableSpace()))
-                .sorted(Map.Entry.<Path, Long>comparingByValue().reversed())
-                .map(Map.Entry::getKey)
-                .toList();
-        for (Path directory : byFreeSpace) {
+        for (Path directory : directories.get()) {
             try {
                 file = FileChannel.open(
                         directory.resolve("." + UUID.randomUUID() + ".tmp"),

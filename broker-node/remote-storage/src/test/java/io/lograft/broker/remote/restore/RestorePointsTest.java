@@ -66,6 +66,7 @@ final class RestorePointsTest {
     private RestorePointWriter points;
     private String metadata = "";
     private final List<Path> directories = new ArrayList<>();
+    private Runnable beforeSpill = () -> {};
 
     @BeforeEach
     void start() {
@@ -96,7 +97,10 @@ final class RestorePointsTest {
                         () -> completedFuture(null),
                         (leader, asked) -> parts.handle(asked),
                         RestoreRig.schemas(context, () -> schemas),
-                        () -> new SpillBuffer(List.copyOf(directories))),
+                        () -> new SpillBuffer(() -> {
+                            beforeSpill.run();
+                            return directories;
+                        })),
                 legacy,
                 MINUTE_MS);
         backups.start();
@@ -185,6 +189,21 @@ final class RestorePointsTest {
                         .map(offset -> offset.upTo(2))
                         .toList());
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void noPointIsSavedWithoutAPageThatHasFailedWithAnError(@TempDir Path directory) {
+        directories.add(directory);
+        metadata = "m".repeat(2_000);
+        IntStream.range(0, 1_000).forEach(group -> committed.put("group-" + group, 1L));
+        beforeSpill = () -> {
+            beforeSpill = () -> {};
+            throw new InternalError("the first attempt fails");
+        };
+
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(RestorePointBlockedReason.DISK));
+        assertThat(takeNow()).isInstanceOf(PointOutcome.Saved.class);
+        assertThat(newest().groups()).hasSize(1_001);
     }
 
     @Test

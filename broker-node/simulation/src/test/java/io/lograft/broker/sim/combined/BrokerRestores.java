@@ -75,7 +75,7 @@ final class BrokerRestores {
                                 .query(leader, run.mistake().forLeaders(asked))
                                 .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
                         schemas,
-                        () -> new SpillBuffer(List.of())),
+                        () -> new SpillBuffer(List::of)),
                 legacy,
                 BACKUP_INTERVAL_MS);
         backups.start();
