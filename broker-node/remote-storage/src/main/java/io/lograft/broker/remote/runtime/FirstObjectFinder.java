@@ -1,5 +1,8 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.RemoteLogEffect.FindFirstObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -8,26 +11,56 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Finds where the objects of a partition begin that the store still has. It takes one listing for each cluster. */
+/**
+ * Finds how far the source of a restore has deleted a partition's objects. It takes one listing for each cluster, and
+ * reads the source's manifest.
+ */
 record FirstObjectFinder(AsyncObjectStore store, FindFirstObject search) {
 
     /**
-     * Returns an offset below which all objects are missing. It fails if the partition's own manifest is missing too,
-     * because the store may then be a wrong or an empty one.
+     * Returns an offset below which all objects are missing, and which the source's own manifest has passed. Objects
+     * that are only missing may come back, so they do not count.
      *
-     * @param formerPrefixes of the clusters that this one was restored from, whose objects a page may list
+     * @param sourcePrefix of the cluster that this one was restored from, whose objects a page may list
      */
-    CompletableFuture<Long> run(List<String> formerPrefixes) {
+    CompletableFuture<Long> run(String sourcePrefix) {
         CompletableFuture<Long> first =
                 CompletableFuture.completedFuture(search.pointer().extent().endOffset());
-        for (String prefix : Stream.concat(search.prefixes().stream(), formerPrefixes.stream())
+        for (String prefix : Stream.concat(search.prefixes().stream(), Stream.of(sourcePrefix))
                 .distinct()
                 .toList()) {
             first = first.thenCompose(lowest -> store.list(prefix, RemoteObjectKeys.before(prefix, search.fromOffset()))
                     .thenApply(listed -> Math.min(lowest, firstOffsetIn(listed))));
         }
-        return first.thenCompose(
-                offset -> store.get(search.pointer().manifestKey(), 0, 1).thenApply(present -> offset));
+        return first.thenCompose(offset -> offset <= search.pointer().extent().startOffset()
+                ? CompletableFuture.completedFuture(offset)
+                : deletedBySource(sourcePrefix, "").thenApply(deletedBelow -> Math.min(offset, deletedBelow)));
+    }
+
+    /** Reads the last manifest of the first listing that has one. Returns 0 if the source has none. */
+    private CompletableFuture<Long> deletedBySource(String prefix, String afterKey) {
+        return store.list(prefix, afterKey).thenCompose(listed -> {
+            if (listed.isEmpty()) {
+                return CompletableFuture.completedFuture(0L);
+            }
+            return listed.reversed().stream()
+                    .map(ObjectStore.Listed::key)
+                    .filter(key -> key.endsWith(RemoteObjectKeys.MANIFEST))
+                    .findFirst()
+                    .map(key -> new RemoteObjectDownloader(store)
+                            .storedManifest(key)
+                            .thenApply(this::deletedBelow))
+                    .orElseGet(() -> deletedBySource(prefix, listed.getLast().key()));
+        });
+    }
+
+    /** A source that has trimmed an object since the restore has deleted the whole one, which this cluster lists. */
+    private long deletedBelow(RemoteManifest ofSource) {
+        return ofSource.referencedEntries().stream()
+                .findFirst()
+                .filter(first -> RemoteObjectKeys.isTrimmed(first.key()) && first.baseOffset() > search.fromOffset())
+                .map(RemoteObject::nextOffset)
+                .orElseGet(() -> ofSource.held().firstOffset(ofSource.extent().startOffset()));
     }
 
     /** A full listing says nothing about the keys after its last one. */

@@ -278,11 +278,12 @@ final class RemoteLogRuntime {
 
     /** After a take-over, no other cluster deletes objects. A missing one is then a loss, which an operator may undo. */
     private CompletableFuture<Long> findFirstObject(RemoteLogEffect.FindFirstObject find) {
-        if (!context.image().get().remote().takenOver().isEmpty()) {
+        var remote = context.image().get().remote();
+        if (remote.origin().isEmpty() || !remote.takenOver().isEmpty()) {
             return CompletableFuture.completedFuture(0L);
         }
         return new FirstObjectFinder(context.store(), find)
-                .run(formerPrefixes())
+                .run(RemoteObjectKeys.ofPartition(remote.origin().get().source(), partition.id()))
                 .thenApply(offset -> {
                     if (offset > find.pointer().extent().startOffset()) {
                         LOG.warn(

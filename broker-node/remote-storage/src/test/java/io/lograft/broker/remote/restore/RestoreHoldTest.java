@@ -1,5 +1,8 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.broker.remote.format.RemoteManifestCodec;
+import io.lograft.broker.remote.format.RemoteManifest;
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -92,7 +95,7 @@ final class RestoreHoldTest {
                             () -> completedFuture(null),
                             (leader, asked) -> parts.handle(asked),
                             RestoreRig.schemas(context, () -> completedFuture(null)),
-                            () -> new SpillBuffer(List.of())),
+                            () -> new SpillBuffer(List::of)),
                     new LegacyOffsetBackupScheduler(context, shards, partitions -> completedFuture(Map.of())),
                     DAY_MS);
             backups.start();
@@ -331,6 +334,31 @@ final class RestoreHoldTest {
         assertThat(start()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", RemoteObjectKeys.OBJECT})
+    void noRecordIsSkippedWhileTheKeysOfADeadOriginalAreMissing(String suffix) {
+        String original = restoreWithUnreadRecords(100);
+        Map<String, byte[]> all = Map.copyOf(broker().store.objects);
+
+        broker().store.objects.keySet().removeIf(key -> key.startsWith(original) && key.endsWith(suffix));
+        readRepeatedly();
+        all.forEach(broker().store.objects::putIfAbsent);
+
+        assertThat(start()).isZero();
+        assertThat(broker().readFrom(0)).isEqualTo(range(0, 100));
+    }
+
+    @Test
+    void theStartGoesNoFurtherThanThatOfTheOriginal() {
+        String original = restoreWithUnreadRecords(100);
+        long first = deleteBelow(original, 25);
+        broker().store.objects.keySet().removeIf(key -> key.startsWith(original) && key.endsWith(RemoteObjectKeys.OBJECT));
+
+        readRepeatedly();
+
+        assertThat(start()).isEqualTo(first);
+    }
+
     @Test
     void missingObjectsOfTheOriginalAreSkippedOnlyOnceDeletionsRun() {
         String original = restoreWithUnreadRecords(100);
@@ -354,11 +382,16 @@ final class RestoreHoldTest {
         return original;
     }
 
-    /** Deletes the objects and pages that begin below an offset, and returns the offset of the next object. */
+    /** Deletes as the original does the objects and pages that begin below an offset, and returns its new start. */
     private long deleteBelow(String prefix, long offset) {
         broker().store.objects.keySet().removeIf(key -> key.startsWith(prefix) && numberOf(key) < offset);
-        return numberOf(
+        long first = numberOf(
                 RestoreRig.keys(broker(), prefix, RemoteObjectKeys.OBJECT).getFirst());
+        var topic = new RemoteManifest.Topic("orders", 1, 1, new TreeMap<>());
+        var newer = new RemoteManifest(ORDERS, 10_000, topic, RemoteExtent.emptyAt(first), 0, List.of());
+        String key = new RemoteObjectKeys(prefix, 0).key(RemoteObjectKeys.MANIFEST, newer.generation(), 1);
+        broker().store.objects.put(key, RemoteManifestCodec.encode(newer));
+        return first;
     }
 
     private static long numberOf(String key) {
