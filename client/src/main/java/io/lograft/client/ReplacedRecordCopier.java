@@ -1,10 +1,14 @@
 package io.lograft.client;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.concurrent.locks.LockSupport;
+import io.lograft.record.Compression;
+import io.lograft.client.RestoreAdmin.RefusedRecord;
 import io.lograft.client.RestoreAdmin.CopiedRecords;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.RecordHeader;
 import java.time.Duration;
@@ -33,9 +37,17 @@ final class ReplacedRecordCopier {
             ConsumerOptions.builder().autoCommit(Duration.ZERO).build();
 
     /** The metadata of a committed offset, which counts the records before it. */
-    private static final Pattern COUNTS = Pattern.compile("copied (\\d{1,18}), refused (\\d{1,18})");
+    private static final Pattern COUNTS = Pattern.compile("copied (\\d{1,18}), refused (\\d{1,18})(.*)");
 
-    private static final CopiedRecords NONE = new CopiedRecords(0, 0);
+    private static final Pattern REFUSAL = Pattern.compile(", (\\w+) at (\\d{1,18})");
+    private static final int NAMED_REFUSALS_MAX = 10;
+    private static final int PASSES_MAX = 5;
+
+    /** A record may fit {@code max.message.bytes} only when it is compressed. Every client can read gzip. */
+    private static final ProducerOptions WRITING =
+            ProducerOptions.builder().compression(Compression.GZIP).build();
+
+    private static final CopiedRecords NONE = new CopiedRecords(0, 0, List.of());
 
     private final Session session;
     private final Consumer reader;
@@ -55,36 +67,86 @@ final class ReplacedRecordCopier {
     static CopiedRecords copy(Session session, Duration requestTimeout, String replaced, String restored) {
         try (Consumer reader = new Consumer(session, replaced, READING, requestTimeout, ReadMemory.UNBOUNDED)) {
             ReplacedRecordCopier copier = new ReplacedRecordCopier(session, reader, replaced, restored);
-            // The replaced topic is read-only, so only transaction markers can follow these offsets.
-            Map<TopicPartition, Long> ends =
-                    new Admin(session, requestTimeout).endOffsets(copier.sources, Isolation.UNCOMMITTED);
-            CopiedRecords total = NONE;
-            for (TopicPartition source : copier.sources) {
-                total = ends.get(source) == 0 ? total : sum(total, copier.copyPartition(source, ends.get(source)));
+            Admin admin = new Admin(session, requestTimeout);
+            Map<Integer, Long> ends = logEnds(admin, replaced, requestTimeout);
+            // The replaced topic is read-only, but a leader may have learned of that late.
+            for (int pass = 0; pass < PASSES_MAX; pass++) {
+                CopiedRecords total = copier.copyUpTo(ends);
+                Map<Integer, Long> copiedEnds = ends;
+                ends = logEnds(admin, replaced, requestTimeout);
+                if (ends.equals(copiedEnds)) {
+                    return total;
+                }
             }
-            return total;
+            throw new LograftException(ErrorCode.UNAVAILABLE, "topic " + replaced + " still gets records");
         }
     }
 
+    /** Returns the leaders' log end offsets, because acknowledged records may lie above the high watermarks. */
+    private static Map<Integer, Long> logEnds(Admin admin, String topic, Duration timeout) {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                return admin.describeTopic(topic).partitions().stream()
+                        .collect(Collectors.toMap(TopicDescription.Partition::number, ReplacedRecordCopier::logEnd));
+            } catch (LograftException failure) {
+                // The broker that answers may not have heard of the new name yet.
+                boolean mayPass = failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.UNKNOWN_TOPIC;
+                if (!mayPass || System.nanoTime() - deadlineNs >= 0) {
+                    throw failure;
+                }
+                LockSupport.parkNanos(POLL_TIME.toNanos());
+            }
+        }
+    }
+
+    private static long logEnd(TopicDescription.Partition partition) {
+        return partition
+                .log()
+                .orElseThrow(() -> new LograftException(
+                        ErrorCode.UNAVAILABLE, "the leader of partition " + partition.number() + " does not answer"))
+                .logEnd();
+    }
+
+    private CopiedRecords copyUpTo(Map<Integer, Long> ends) {
+        CopiedRecords total = NONE;
+        for (TopicPartition source : sources) {
+            long endOffset = ends.get(source.partition());
+            total = endOffset == 0 ? total : sum(total, copyPartition(source, endOffset));
+        }
+        return total;
+    }
+
     private CopiedRecords copyPartition(TopicPartition source, long endOffset) {
-        CopiedRecords counts = countsOf(reader.committed(Set.of(source)).get(source));
+        CopiedRecords counts = countsOf(source, reader.committed(Set.of(source)).get(source));
         reader.assign(source);
         String producerName = source.topic() + "-" + source.partition();
-        try (NamedProducer writer = new NamedProducer(session, producerName, ProducerOptions.defaults())) {
+        try (NamedProducer writer = new NamedProducer(session, producerName, WRITING)) {
             for (long position = reader.position(source); position < endOffset; position = reader.position(source)) {
                 counts = sum(counts, write(writer, readFrom(source, position)));
-                String metadata = "copied " + counts.copiedCount() + ", refused " + counts.refusedCount();
-                reader.commit(Map.of(source, new OffsetAndMetadata(reader.position(source), -1, metadata)));
+                reader.commit(Map.of(source, new OffsetAndMetadata(reader.position(source), -1, metadataOf(counts))));
             }
         }
         return counts;
     }
 
-    private static CopiedRecords countsOf(OffsetAndMetadata committed) {
+    private static String metadataOf(CopiedRecords counts) {
+        return "copied " + counts.copiedCount() + ", refused " + counts.refusedCount()
+                + counts.firstRefused().stream()
+                        .map(refused -> ", " + refused.error() + " at " + refused.offset())
+                        .collect(Collectors.joining());
+    }
+
+    private static CopiedRecords countsOf(TopicPartition source, OffsetAndMetadata committed) {
         Matcher counts = COUNTS.matcher(committed == null ? "" : committed.metadata());
-        return counts.matches()
-                ? new CopiedRecords(Long.parseLong(counts.group(1)), Long.parseLong(counts.group(2)))
-                : NONE;
+        if (!counts.matches()) {
+            return NONE;
+        }
+        List<RefusedRecord> refused = REFUSAL.matcher(counts.group(3))
+                .results()
+                .map(found -> new RefusedRecord(source.partition(), Long.parseLong(found.group(2)), found.group(1)))
+                .toList();
+        return new CopiedRecords(Long.parseLong(counts.group(1)), Long.parseLong(counts.group(2)), refused);
     }
 
     /** Waits until the reader has passed this position. The result is empty if it has passed only aborted records. */
@@ -99,25 +161,27 @@ final class ReplacedRecordCopier {
         throw reader.readFailure(source)
                 .orElseGet(() -> new LograftException(
                         ErrorCode.REQUEST_TIMED_OUT,
-                        "a transaction is still open in " + source + ", at offset " + position));
+                        "offset " + position + " of " + source + " is in an open transaction, or is not replicated"));
     }
 
     /** A record that the restored topic refuses for its content is counted, so that it does not hold up the others. */
     private CopiedRecords write(NamedProducer writer, List<ConsumerRecord> records) {
         List<CompletableFuture<RecordMetadata>> outcomes = new ArrayList<>();
         records.forEach(record -> outcomes.add(writer.send(copyOf(record), record.offset() + 1)));
-        long refusedCount = 0;
-        for (CompletableFuture<RecordMetadata> outcome : outcomes) {
+        List<RefusedRecord> refused = new ArrayList<>();
+        for (int index = 0; index < records.size(); index++) {
             try {
-                AdminCalls.join(outcome);
+                AdminCalls.join(outcomes.get(index));
             } catch (LograftException failure) {
                 if (NamedProducerFailureTracker.blocksLaterRecords(failure.code())) {
                     throw failure;
                 }
-                refusedCount++;
+                ConsumerRecord record = records.get(index);
+                refused.add(new RefusedRecord(
+                        record.partition(), record.offset(), failure.code().name()));
             }
         }
-        return new CopiedRecords(records.size() - refusedCount, refusedCount);
+        return new CopiedRecords(records.size() - refused.size(), refused.size(), refused);
     }
 
     /** A topic that a client has created often has another partition count. A key then chooses its partition again. */
@@ -133,6 +197,11 @@ final class ReplacedRecordCopier {
     }
 
     private static CopiedRecords sum(CopiedRecords one, CopiedRecords other) {
-        return new CopiedRecords(one.copiedCount() + other.copiedCount(), one.refusedCount() + other.refusedCount());
+        return new CopiedRecords(
+                one.copiedCount() + other.copiedCount(),
+                one.refusedCount() + other.refusedCount(),
+                Stream.concat(one.firstRefused().stream(), other.firstRefused().stream())
+                        .limit(NAMED_REFUSALS_MAX)
+                        .toList());
     }
 }

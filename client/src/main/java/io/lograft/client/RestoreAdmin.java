@@ -135,13 +135,24 @@ public final class RestoreAdmin {
      * @param notes sentences for the operator
      * @param isComplete every acknowledged record is back, also those that {@code topic} does not count as uploaded
      * @param replacedTopic the new name of the topic that had the name until this restore
+     * @param isReplacedLongAgo that was more than a day ago, so the brokers may have forgotten which records were copied
      */
     public record RestoredTopicReport(
             RestoredTopic topic,
             List<GroupAtRisk> groupsAtRisk,
             List<String> notes,
             boolean isComplete,
-            Optional<String> replacedTopic) {
+            Optional<String> replacedTopic,
+            boolean isReplacedLongAgo) {
+        public RestoredTopicReport(
+                RestoredTopic topic,
+                List<GroupAtRisk> groupsAtRisk,
+                List<String> notes,
+                boolean isComplete,
+                Optional<String> replacedTopic) {
+            this(topic, groupsAtRisk, notes, isComplete, replacedTopic, false);
+        }
+
         public RestoredTopicReport(
                 RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
             this(topic, groupsAtRisk, notes, isComplete, Optional.empty());
@@ -163,9 +174,18 @@ public final class RestoreAdmin {
     /**
      * What has become of a replaced topic's committed records, in all calls together.
      *
-     * @param refusedCount records that the restored topic does not accept, for their size, schema or timestamp
+     * @param refusedCount records that the restored topic does not accept, for their size, schema or timestamp. A
+     *     repeated call does not try them again
+     * @param firstRefused up to ten of those
      */
-    public record CopiedRecords(long copiedCount, long refusedCount) {}
+    public record CopiedRecords(long copiedCount, long refusedCount, List<RefusedRecord> firstRefused) {}
+
+    /**
+     * A record of a replaced topic that the restored topic has not accepted.
+     *
+     * @param error the name of an {@link ErrorCode}
+     */
+    public record RefusedRecord(int partition, long offset, String error) {}
 
     RestoreAdmin(Session session, Duration requestTimeout, AdminCalls calls) {
         this.session = session;
@@ -240,7 +260,8 @@ public final class RestoreAdmin {
                 groups(response.getGroupsAtRiskList()),
                 List.copyOf(response.getNotesList()),
                 response.getIsComplete(),
-                Optional.of(response.getReplacedTopic()).filter(replaced -> !replaced.isEmpty()));
+                Optional.of(response.getReplacedTopic()).filter(replaced -> !replaced.isEmpty()),
+                response.getIsReplacedLongAgo());
     }
 
     /**
@@ -249,13 +270,14 @@ public final class RestoreAdmin {
      * for open transactions, and leaves the replaced topic as it is.
      *
      * <p>After a failure or a crash, call it again within a day, as the same user. No record is then lost or written
-     * twice. Needs permission to read the replaced topic and a group of the same name, and to write the restored topic.
+     * twice. If {@link RestoredTopicReport#isReplacedLongAgo}, it may write all records again. Needs permission to read
+     * the replaced topic and a group of the same name, and to write the restored topic.
      */
     public CopiedRecords copyReplacedRecords(RestoredTopicReport report) {
         return report.replacedTopic()
                 .map(replaced -> ReplacedRecordCopier.copy(
                         session, requestTimeout, replaced, report.topic().name()))
-                .orElse(new CopiedRecords(0, 0));
+                .orElse(new CopiedRecords(0, 0, List.of()));
     }
 
     /**

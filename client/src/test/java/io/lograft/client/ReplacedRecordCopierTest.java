@@ -37,10 +37,10 @@ final class ReplacedRecordCopierTest {
         send(ProducerRecord.of(REPLACED, "second").withPartition(2).withHeader("trace", new byte[] {1}));
         fake.appendAbortedTransaction(source);
 
-        assertThat(copy()).isEqualTo(new CopiedRecords(2, 0));
-        assertThat(copy()).isEqualTo(new CopiedRecords(2, 0));
+        assertThat(copy()).isEqualTo(new CopiedRecords(2, 0, List.of()));
+        assertThat(copy()).isEqualTo(new CopiedRecords(2, 0, List.of()));
         cluster.admin().groups().alter(REPLACED, Map.of(source, 0L));
-        assertThat(copy()).isEqualTo(new CopiedRecords(2, 0));
+        assertThat(copy()).isEqualTo(new CopiedRecords(2, 0, List.of()));
 
         assertThat(fake.records(new TopicPartition("orders", 2))).hasSize(2);
         try (Consumer consumer = cluster.consumer()) {
@@ -71,6 +71,16 @@ final class ReplacedRecordCopierTest {
         assertThat(fake.records(new TopicPartition("orders", partition))).hasSize(2);
     }
 
+    @Test
+    void recordsThatWereAboveTheHighWatermarkAreCopiedToo() {
+        fake.createTopic("orders", 1);
+        fake.createTopic(REPLACED, 1);
+        send(ProducerRecord.of(REPLACED, "acknowledged by the leader alone"));
+        fake.holdHighWatermarkAt(new TopicPartition(REPLACED, 0), 0);
+
+        assertThat(copy().copiedCount()).isEqualTo(1);
+    }
+
     private RecordMetadata send(ProducerRecord record) {
         try (Producer producer = cluster.producer()) {
             return producer.send(record).join();
@@ -78,6 +88,7 @@ final class ReplacedRecordCopierTest {
     }
 
     private CopiedRecords copy() {
+        fake.describesLogs = true;
         RestoreAdmin.RestoredTopic topic = new RestoreAdmin.RestoredTopic(
                 "orders", new TopicId(1, 1), 0, 0, 0, 0, Optional.empty(), Optional.empty());
         return cluster.admin()

@@ -1,5 +1,6 @@
 package io.lograft.cli.remote;
 
+import java.util.stream.Collectors;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.Lograft;
@@ -13,6 +14,11 @@ import java.util.Optional;
 
 /** The last step of {@code topic restore}, which copies the records of the topic that had taken the name. */
 record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicReport report) {
+    private static final String COPY_OPTION = " --replaced-records copy";
+    private static final String COMPACTED = "in a compacted topic they could replace newer values";
+    private static final String LONG_AGO =
+            "the restore was more than a day ago, and records that were copied before may be copied again";
+
     enum Choice {
         COPY,
         LEAVE
@@ -22,23 +28,52 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
     record Outcome(Optional<CopiedRecords> copied, List<String> notes, Optional<CliFailure> failure) {}
 
     Outcome run(Optional<Choice> chosen) {
+        if (chosen.isEmpty()) {
+            return runByDefault();
+        }
+        if (chosen.get() == Choice.LEAVE) {
+            return left("its records are not copied", command(""));
+        }
+        if (report.isReplacedLongAgo()) {
+            context.err().println("warning: " + LONG_AGO);
+        }
+        return copy(command(COPY_OPTION));
+    }
+
+    /** A command with {@link #COPY_OPTION} skips these checks, so it is only advised together with the risk. */
+    private Outcome runByDefault() {
+        if (report.isReplacedLongAgo()) {
+            return left("its records are not copied now, because " + LONG_AGO, command(COPY_OPTION));
+        }
         try {
-            if (chosen.equals(Optional.of(Choice.LEAVE))) {
-                return left("its records are not copied");
+            if (isCompacted()) {
+                return left("its records are not copied, because " + COMPACTED, command(COPY_OPTION));
             }
-            if (chosen.isEmpty() && isCompacted()) {
-                return left("its records are not copied, because in a compacted topic they could replace newer values");
-            }
-            context.err().println("copying the records of " + replaced() + " (if interrupted, repeat this command)");
+        } catch (LograftException failure) {
+            return failed(
+                    failure,
+                    "the settings of " + name() + " cannot be read, so the records are not copied: " + COMPACTED,
+                    "if it is not compacted, run: " + command(COPY_OPTION));
+        }
+        return copy(command(""));
+    }
+
+    private Outcome copy(String commandToContinue) {
+        context.err().println("copying the records of " + replaced() + " (if interrupted, repeat this command)");
+        try {
             return copied(cluster.admin().restores().copyReplacedRecords(report));
         } catch (LograftException failure) {
-            return new Outcome(
-                    Optional.empty(),
-                    List.of("to continue copying its records, run: " + commandToCopy()),
-                    Optional.of(new CliFailure(
-                            failure.code().name(),
-                            "the records of " + replaced() + " are not all copied: " + failure.reason())));
+            return failed(failure, "to continue copying its records, run within a day: " + commandToContinue);
         }
+    }
+
+    private Outcome failed(LograftException failure, String... notes) {
+        return new Outcome(
+                Optional.empty(),
+                List.of(notes),
+                Optional.of(new CliFailure(
+                        failure.code().name(),
+                        "the records of " + replaced() + " are not all copied: " + failure.reason())));
     }
 
     private boolean isCompacted() {
@@ -47,8 +82,8 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
                         && setting.value().contains("compact"));
     }
 
-    private Outcome left(String note) {
-        return new Outcome(Optional.empty(), List.of(note, "to copy them, run: " + commandToCopy()), Optional.empty());
+    private Outcome left(String note, String command) {
+        return new Outcome(Optional.empty(), List.of(note, "to copy them, run: " + command), Optional.empty());
     }
 
     private Outcome copied(CopiedRecords counts) {
@@ -60,7 +95,8 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
                     Optional.of(new CliFailure(
                             ErrorCode.INVALID_REQUEST.name(),
                             "topic " + name() + " refuses " + Amount.of(counts.refusedCount(), "record") + " of "
-                                    + replaced() + " because of their size, key, schema or timestamp")));
+                                    + replaced() + " because of their size, key, schema or timestamp; "
+                                    + "a repeated command does not try them again: " + firstRefused(counts))));
         }
         String deletion = "to delete it, run: " + context.againstThisCluster("lograft topic delete " + replaced());
         return new Outcome(
@@ -69,9 +105,17 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
                 Optional.empty());
     }
 
-    private String commandToCopy() {
+    private static String firstRefused(CopiedRecords counts) {
+        String named = counts.firstRefused().stream()
+                .map(refused -> "partition " + refused.partition() + " offset " + refused.offset() + " ("
+                        + refused.error() + ")")
+                .collect(Collectors.joining(", "));
+        return counts.refusedCount() > counts.firstRefused().size() ? named + ", and more" : named;
+    }
+
+    private String command(String options) {
         return context.againstThisCluster(
-                "lograft topic restore " + name() + " --id " + report.topic().id() + " --replaced-records copy");
+                "lograft topic restore " + name() + " --id " + report.topic().id() + options);
     }
 
     private String name() {

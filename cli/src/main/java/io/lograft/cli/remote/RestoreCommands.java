@@ -129,7 +129,7 @@ public final class RestoreCommands {
                 names = "--replaced-records",
                 paramLabel = "copy|leave",
                 description = "What to do with the records of a topic that has taken the name."
-                        + " Default: copy, unless the restored topic is compacted.")
+                        + " Default: copy, unless the topic is compacted or was restored over a day ago.")
         private ReplacedTopicStep.Choice choice;
 
         @Override

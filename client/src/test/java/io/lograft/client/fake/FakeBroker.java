@@ -270,7 +270,7 @@ final class FakeBroker {
             }
             long end = WireIsolation.of(query.getIsolation()) == Isolation.COMMITTED
                     ? Math.min(partition.openOffset, partition.logEnd)
-                    : partition.logEnd;
+                    : Math.min(partition.unreplicatedOffset, partition.logEnd);
             return answer.setOffset(query.hasEarliest() ? partition.logStart : end)
                     .build();
         }

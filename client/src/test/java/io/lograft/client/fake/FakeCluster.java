@@ -68,6 +68,9 @@ public final class FakeCluster implements AutoCloseable {
     /** As DescribeCluster tells it. */
     public volatile int metadataVersion;
 
+    /** Whether a topic's description has the ends of its logs. */
+    public volatile boolean describesLogs;
+
     volatile int controllerId = 1;
 
     /** Runs before each request that appends at an offset. */
@@ -269,6 +272,11 @@ public final class FakeCluster implements AutoCloseable {
         topics.get(partition.topic()).partitions.get(partition.partition()).openOffset = offset;
     }
 
+    /** Questions for the high watermark get this offset from now on. Fetches are not held back. */
+    public synchronized void holdHighWatermarkAt(TopicPartition partition, long offset) {
+        topics.get(partition.topic()).partitions.get(partition.partition()).unreplicatedOffset = offset;
+    }
+
     /** Appends what a reader gets of an aborted transaction of two records: an empty batch and a marker. */
     public synchronized void appendAbortedTransaction(TopicPartition partition) {
         FakePartition log = topics.get(partition.topic()).partitions.get(partition.partition());
@@ -348,12 +356,19 @@ public final class FakeCluster implements AutoCloseable {
                 .putAllConfigs(topic.configs);
         for (int i = 0; i < topic.partitions.size(); i++) {
             FakePartition partition = topic.partitions.get(i);
-            description.addPartitions(PartitionDescription.newBuilder()
+            PartitionDescription.Builder described = PartitionDescription.newBuilder()
                     .setPartition(i)
                     .setLeader(partition.leader)
                     .setLeaderEpoch(partition.leaderEpoch)
                     .addReplicas(1)
-                    .addIsr(1));
+                    .addIsr(1);
+            if (describesLogs) {
+                described
+                        .getLogStateBuilder()
+                        .setHighWatermark(Math.min(partition.unreplicatedOffset, partition.logEnd))
+                        .setLogEndOffset(partition.logEnd);
+            }
+            description.addPartitions(described);
         }
         return description.build();
     }

@@ -27,6 +27,8 @@ public final class FakePartition {
     long logStart;
     /** Where the oldest open transaction begins. */
     long openOffset = Long.MAX_VALUE;
+    /** Where the records begin that a follower lacks. */
+    long unreplicatedOffset = Long.MAX_VALUE;
 
     /** A batch of a producer that was appended. */
     private record Appended(int firstSequence, int lastSequence, long baseOffset) {}

@@ -1,5 +1,7 @@
 package io.lograft.it.storage;
 
+import java.util.Random;
+import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -160,7 +162,10 @@ class UndeleteWithClientsTest {
         operator.runs("topic create orders -p 1 -r 1");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 TransactionalProducer producer = cluster.transactionalProducer("writer")) {
-            operator.pipes("plain\n" + "too large".repeat(500), "produce orders");
+            byte[] noise = new byte[4_000];
+            new Random(1).nextBytes(noise);
+            String fitsCompressed = "plain".repeat(1_000);
+            operator.pipes(fitsCompressed + "\n" + HexFormat.of().formatHex(noise), "produce orders");
             producer.begin();
             producer.send(ProducerRecord.of("orders", "aborted")).join();
             producer.abort();
@@ -177,10 +182,12 @@ class UndeleteWithClientsTest {
             // This is what a kill leaves after the records are written, and before their offsets are committed.
             cluster.admin().groups().delete(replacedIn(first.get().out()));
             assertThat(operator.tries("topic restore orders").err()).contains("refuses 1 record");
-            assertThat(operator.tries("topic restore orders").out()).contains("copied 2 records");
+            Shell.Result repeated = operator.tries("topic restore orders");
+            assertThat(repeated.out()).contains("copied 2 records");
+            assertThat(repeated.err()).contains("partition 0 offset 1 (RECORD_TOO_LARGE)");
             operator.runs("topic restore orders --replaced-records leave");
 
-            assertThat(read("orders")).containsExactlyInAnyOrder("plain", "committed late");
+            assertThat(read("orders")).containsExactlyInAnyOrder(fitsCompressed, "committed late");
         }
     }
 

@@ -79,10 +79,14 @@ public record TopicRestore(RestoreContext context) {
         return context.currentImage()
                 .thenApply(image -> image.topic(name)
                         .filter(topic -> !image.remote().hasRestorable(name)
-                                && context.clock().wallMs() - topic.growth().resumedMs() < REPEATABLE_MS
+                                && !isRestoredLongAgo(topic)
                                 && replacedBy(topic, image).isPresent())
                         .map(TopicImage::id)
                         .orElseGet(() -> choose(image, name, Optional.empty())));
+    }
+
+    private boolean isRestoredLongAgo(TopicImage topic) {
+        return context.clock().wallMs() - topic.growth().resumedMs() >= REPEATABLE_MS;
     }
 
     private static Optional<TopicImage> replacedBy(TopicImage restored, ClusterImage image) {
@@ -114,6 +118,7 @@ public record TopicRestore(RestoreContext context) {
                         .setReplicationFactor(topic.replicationFactor()));
         replacedBy(topic, image)
                 .ifPresent(replaced -> report.setReplacedTopic(replaced.name())
+                        .setIsReplacedLongAgo(isRestoredLongAgo(topic))
                         .addNotes("the topic that had the name " + name + " meanwhile is now the read-only topic "
                                 + replaced.name()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {

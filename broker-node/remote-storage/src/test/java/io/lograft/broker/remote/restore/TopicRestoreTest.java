@@ -113,9 +113,17 @@ final class TopicRestoreTest {
 
         assertThat(RestoreRig.outcome(broker, restore.find("orders"))).isEqualTo(ORDERS.topic());
 
+        assertThat(isReplacedLongAgo()).isFalse();
+
         broker.clockAheadMs += 86_400_000;
         assertThatThrownBy(() -> RestoreRig.outcome(broker, restore.find("orders")))
                 .hasMessageContaining("no deleted topic has its name");
+        assertThat(isReplacedLongAgo()).isTrue();
+    }
+
+    private boolean isReplacedLongAgo() {
+        var repeated = restore.restore("orders", Optional.of(ORDERS.topic()), "", TopicRestore.NameConflict.EXCHANGE);
+        return RestoreRig.outcome(broker, repeated).getIsReplacedLongAgo();
     }
 
     @Test
