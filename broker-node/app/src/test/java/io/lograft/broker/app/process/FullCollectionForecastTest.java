@@ -22,7 +22,7 @@ final class FullCollectionForecastTest {
     @Test
     void stateThatGrowsBesideSteadyTrafficCountsAsLive() {
         for (int step = 1; step <= 100; step++) {
-            forecast.observe(untimed(30 + step, 0), step * 200 * MIB);
+            forecast.observe(untimed(30 + step, 0), step * 200L * MIB);
         }
 
         assertThat(forecast.liveBytes()).isEqualTo(130 * MIB);

@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.connection;
 
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.kafka.connection.FetchSessionPartition.Key;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
@@ -49,7 +48,7 @@ public final class IncrementalFetchSession {
     /** Limits the memory of a connection. A client with more partitions must send full fetch requests. */
     private final int partitionsMax;
 
-    private final Map<Key, FetchSessionPartition> cachedPartitions = new LinkedHashMap<>();
+    private final Map<FetchSessionPartition.Key, FetchSessionPartition> cachedPartitions = new LinkedHashMap<>();
 
     /** In the order in which they are read; those that had records go to the end. Without a session, the request's. */
     private final Set<FetchSessionPartition> active = new LinkedHashSet<>();
@@ -122,7 +121,7 @@ public final class IncrementalFetchSession {
         }
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(partition -> forget(new Key(topic.topic(), topic.topicId(), partition)));
+            topic.partitions().forEach(partition -> forget(new FetchSessionPartition.Key(topic.topic(), topic.topicId(), partition)));
         }
         add(request.topics());
         if (cachedPartitions.size() > partitionsMax || hasOverlongName(request)) {
@@ -147,7 +146,7 @@ public final class IncrementalFetchSession {
     private void add(List<FetchTopic> topics) {
         for (FetchTopic topic : topics) {
             for (FetchPartition requested : topic.partitions()) {
-                Key key = new Key(topic.topic(), topic.topicId(), requested.partition());
+                FetchSessionPartition.Key key = new FetchSessionPartition.Key(topic.topic(), topic.topicId(), requested.partition());
                 FetchSessionPartition partition = isIncremental ? cachedPartitions.get(key) : null;
                 if (partition == null) {
                     partition = new FetchSessionPartition(this, key);
@@ -161,7 +160,7 @@ public final class IncrementalFetchSession {
         }
     }
 
-    private void forget(Key key) {
+    private void forget(FetchSessionPartition.Key key) {
         FetchSessionPartition forgotten = cachedPartitions.remove(key);
         if (forgotten != null) {
             forgotten.endIdle();
@@ -294,14 +293,14 @@ public final class IncrementalFetchSession {
             FetchableTopicResponse topic = topics.next();
             topic.partitions()
                     .removeIf(result -> !includeAndRecord(
-                            new Key(topic.topic(), topic.topicId(), result.partitionIndex()), result));
+                            new FetchSessionPartition.Key(topic.topic(), topic.topicId(), result.partitionIndex()), result));
             if (topic.partitions().isEmpty()) {
                 topics.remove();
             }
         }
     }
 
-    private boolean includeAndRecord(Key key, PartitionData result) {
+    private boolean includeAndRecord(FetchSessionPartition.Key key, PartitionData result) {
         FetchSessionPartition cached = cachedPartitions.get(key);
         if (isIncremental && !cached.hasChanged(result)) {
             return false;

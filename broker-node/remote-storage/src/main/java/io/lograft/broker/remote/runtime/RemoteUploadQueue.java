@@ -147,7 +147,7 @@ public final class RemoteUploadQueue {
     private CompletableFuture<RemoteLogEvent> store(RemoteObjectBuilder.Finished finished, RemoteLogEvent result) {
         long bytes = finished.object().storedBytes();
         heldBytes.addAndGet(bytes);
-        return CompletableFuture.supplyAsync(() -> rateLimiter.turn(bytes, context.loop()), context.loop()::execute)
+        return CompletableFuture.supplyAsync(() -> rateLimiter.turn(bytes, context.loop()), context.loop())
                 .thenCompose(turn -> turn)
                 .thenCompose(due -> context.store().put(finished.object().key(), finished.parts()))
                 .whenComplete((done, failure) -> heldBytes.addAndGet(-bytes))

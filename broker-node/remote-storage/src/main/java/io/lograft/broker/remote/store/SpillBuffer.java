@@ -103,6 +103,7 @@ public final class SpillBuffer implements AutoCloseable {
     }
 
     /** Returns a view of all bytes, which takes no heap for those in the file. It is valid until {@link #close}. */
+    @SuppressWarnings("MustBeClosedChecker") // The arena is a field, which close() closes.
     public ByteBuffer content() throws IOException {
         if (file == null) {
             return ByteBuffer.wrap(heap, 0, sizeBytes).asReadOnlyBuffer();
