@@ -1,5 +1,7 @@
 package io.lograft.table;
 
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.Semaphore;
 import io.lograft.record.RecordHeader;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.decode.TableRecordDecoder;
@@ -38,11 +40,16 @@ final class IcebergErrorRowRepair implements IcebergErrorRowReplacer.Repair {
     }
 
     static IcebergErrorRowReplacer.Result run(
-            IcebergTable table, TableRecordDecoder decoder, IcebergTableLayout layout, InstantSource clock)
-            throws IOException {
+            IcebergTable table,
+            TableRecordDecoder decoder,
+            IcebergTableLayout layout,
+            InstantSource clock,
+            Semaphore writers,
+            BooleanSupplier isStopping)
+            throws IOException, InterruptedException {
         IcebergErrorRowRepair repair =
                 new IcebergErrorRowRepair(new IcebergRowWriter(table, decoder, clock.instant()), layout);
-        return new IcebergErrorRowReplacer(table, repair, clock).run();
+        return new IcebergErrorRowReplacer(table, repair, clock, writers).run(isStopping);
     }
 
     @Override

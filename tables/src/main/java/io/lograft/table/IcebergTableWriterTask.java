@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
@@ -57,6 +58,12 @@ final class IcebergTableWriterTask implements Runnable {
     /** Maintenance counts a table as at least this large, so that only a few small ones are maintained at once. */
     private static final long MAINTENANCE_BYTES_MIN = 640 << 10;
 
+    /** The same for {@code --decode-again}, which also buffers records. */
+    private static final long REPAIR_BYTES_MIN = 2 << 20;
+
+    /** How long a table may read while others wait for their turns. */
+    private static final Duration TURN_MAX = Duration.ofSeconds(5);
+
     private final TableWorkerContext setup;
     private final IcebergExportParameters job;
     private final String topic;
@@ -105,7 +112,7 @@ final class IcebergTableWriterTask implements Runnable {
         this.topic = topic;
         this.core = core;
         isRepairDue = job.decoding().decodesAgain();
-        source = new TableSourceTopicReader(setup.cluster(), topic);
+        source = new TableSourceTopicReader(setup.cluster(), topic, setup.memory());
         layout = new IcebergTableLayout(job.partitioning(), job.tableProperties());
         decoding = new TableRecordDecoder(setup.registry(), topic, job.subjectOf(topic), job.decoding());
         report = new IcebergTableTaskReport(
@@ -172,12 +179,33 @@ final class IcebergTableWriterTask implements Runnable {
             case TableCommitCore.Stop stopped -> backOff(State.STOPPED, stopped.reason());
             case TableCommitCore.Wait waiting -> backOff(State.WAITING, waiting.reason());
             case TableCommitCore.ReadFrom start -> {
-                source.startAt(
-                        topicState.origin(), start.marks(), setup.memory().prefetchBytes());
+                if (isRepairDue && tryRepair(catalog, topicState)) {
+                    // The position counts the rows with errors, so the next round loads it again.
+                    return;
+                }
                 proven = new HashMap<>(start.marks());
-                transfer(catalog, topicState);
+                if (source.lacksMemory()) {
+                    transferInTurn(catalog, topicState, start);
+                } else {
+                    source.startAt(topicState.origin(), start.marks(), false);
+                    transfer(catalog, topicState, false);
+                }
                 maintainIfDue(catalog, topicState);
             }
+        }
+    }
+
+    private void transferInTurn(
+            IcebergTableCatalog catalog, TableSourceTopicState topicState, TableCommitCore.ReadFrom start)
+            throws IOException, InterruptedException {
+        source.close();
+        setup.memory().readTurns().acquire();
+        try {
+            source.startAt(topicState.origin(), start.marks(), true);
+            transfer(catalog, topicState, true);
+        } finally {
+            source.close();
+            setup.memory().readTurns().release();
         }
     }
 
@@ -187,15 +215,18 @@ final class IcebergTableWriterTask implements Runnable {
         try {
             IcebergTable table = catalog.load(topicState.origin());
             updateReport(table, topicState);
+            TableSourceTopicId stored = table.position().origin();
+            // In a restored cluster, the table's own topic still has its id.
+            if (!stored.topicId().equals(topicState.origin().topicId())) {
+                Optional<String> rival = setup.otherTopicWithTableOf(topic);
+                if (rival.isPresent()) {
+                    return new TableCommitCore.Stop("--table gives topic " + rival.get() + " the same table, and this"
+                            + " topic has not written it; change --table or --topic-pattern, or delete one of them");
+                }
+            }
             TableCommitCore.Start start = core.begin(table.position(), topicState);
             if (start instanceof TableCommitCore.ReadFrom) {
                 layout.applyTo(table);
-                if (isRepairDue) {
-                    repair(table);
-                    updateReport(table, topicState);
-                    // The position counts the rows with errors.
-                    return core.begin(table.position(), topicState);
-                }
             }
             return start;
         } finally {
@@ -203,13 +234,27 @@ final class IcebergTableWriterTask implements Runnable {
         }
     }
 
-    private void repair(IcebergTable table) throws IOException, InterruptedException {
-        setup.memory().writers().acquire();
+    /** Returns false if the repair must wait for that of other tables, or for their maintenance. */
+    private boolean tryRepair(IcebergTableCatalog catalog, TableSourceTopicState topicState)
+            throws IOException, InterruptedException {
+        Optional<TableMetadataBudget.Lease> lease = maintenanceLease(REPAIR_BYTES_MIN);
+        if (lease.isEmpty()) {
+            return false;
+        }
         IcebergErrorRowReplacer.Result result;
         try {
-            result = IcebergErrorRowRepair.run(table, decoding, layout, InstantSource.system());
+            source.close();
+            IcebergTable table = catalog.load(topicState.origin());
+            result = IcebergErrorRowRepair.run(
+                    table,
+                    decoding,
+                    layout,
+                    InstantSource.system(),
+                    setup.memory().writers(),
+                    this::isStopping);
+            updateReport(table, topicState);
         } finally {
-            setup.memory().writers().release();
+            lease.get().release();
         }
         isRepairDue = false;
         if (result.skippedFiles() > 0) {
@@ -218,22 +263,26 @@ final class IcebergTableWriterTask implements Runnable {
                             + result.skippedFiles() + " files that have delete files or are not in Parquet;"
                             + " rewrite those first");
         }
+        return true;
     }
 
-    private void transfer(IcebergTableCatalog catalog, TableSourceTopicState topicState)
+    private void transfer(IcebergTableCatalog catalog, TableSourceTopicState topicState, boolean hasTurn)
             throws IOException, InterruptedException {
         IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
         boolean hasCaughtUp;
         Optional<LograftException> readError = Optional.empty();
         try {
             try {
-                hasCaughtUp = read(round, topicState);
+                hasCaughtUp = read(round, topicState, hasTurn);
             } catch (LograftException failed) {
                 // The records so far are good, and may be the last of a topic that was deleted.
                 readError = Optional.of(failed);
                 hasCaughtUp = false;
             }
             core.reached(source.marks());
+            if (source.lacksMemory()) {
+                source.close();
+            }
             Optional<TableCommitOffsets> commit =
                     core.end(round.sizeBytes() == 0 ? Optional.of(topicState.origin()) : source.origin());
             if (commit.isPresent()) {
@@ -259,8 +308,10 @@ final class IcebergTableWriterTask implements Runnable {
     }
 
     /** Returns true if the backlog has been read. */
-    private boolean read(IcebergCommitRecordBuffer round, TableSourceTopicState topicState) {
+    private boolean read(IcebergCommitRecordBuffer round, TableSourceTopicState topicState, boolean hasTurn) {
         long startNs = System.nanoTime();
+        TableBackfillTarget turnGoal = new TableBackfillTarget();
+        turnGoal.update(topicState);
         if (backlog < 0) {
             backlog = goal.left(source.marks());
         }
@@ -270,7 +321,11 @@ final class IcebergTableWriterTask implements Runnable {
                 return true;
             }
             boolean isDue = nowNs - startNs >= job.commitInterval().toNanos() && (isAtEnd || backlogLeft > 0);
+            boolean isTurnOver =
+                    hasTurn && (nowNs - startNs >= TURN_MAX.toNanos() || turnGoal.left(source.marks()) == 0);
             if (isDue
+                    || isTurnOver
+                    || source.lacksMemory()
                     || isStopping()
                     || setup.memory().isFull(round.sizeBytes())
                     || round.records().size() >= roundRecordsMax) {
@@ -358,27 +413,34 @@ final class IcebergTableWriterTask implements Runnable {
         if (!isDue || job.maintenanceInterval().isZero() || isStopping()) {
             return;
         }
-        // A service continues with its records, and asks again after the next round.
-        TableMetadataBudget budget = setup.memory().maintenanceMetadata();
-        long bytes = Math.max(metadataBytes, MAINTENANCE_BYTES_MIN);
-        Optional<TableMetadataBudget.Lease> lease =
-                job.isUntilEnd() ? Optional.of(budget.acquire(bytes)) : budget.tryAcquire(bytes);
+        Optional<TableMetadataBudget.Lease> lease = maintenanceLease(MAINTENANCE_BYTES_MIN);
         if (lease.isEmpty()) {
             return;
         }
+        boolean isBehind = false;
         try {
-            IcebergTableMaintenance.run(
+            isBehind = IcebergTableMaintenance.run(
                     catalog.load(topicState.origin()),
                     InstantSource.system(),
                     setup.memory().writers());
-            maintenanceFailure = "";
+            maintenanceFailure = isBehind
+                    ? "the table has more small files than one upkeep merges; if this lasts, choose a coarser"
+                            + " --partition-by or a longer --commit-interval"
+                    : "";
         } catch (IOException | RuntimeException failed) {
             maintenanceFailure = "the upkeep has failed, and will be tried again: " + TableFailureFormatter.of(failed);
         } finally {
             lease.get().release();
         }
-        maintenanceDueNs = System.nanoTime() + job.maintenanceInterval().toNanos();
+        maintenanceDueNs = System.nanoTime() + (isBehind ? 0 : job.maintenanceInterval().toNanos());
         reportBlockedReason(topicState);
+    }
+
+    /** A job waits for the lease. A service continues with its records, and asks again after the next round. */
+    private Optional<TableMetadataBudget.Lease> maintenanceLease(long bytesMin) throws InterruptedException {
+        TableMetadataBudget budget = setup.memory().maintenanceMetadata();
+        long bytes = Math.max(metadataBytes, bytesMin);
+        return job.isUntilEnd() ? Optional.of(budget.acquire(bytes)) : budget.tryAcquire(bytes);
     }
 
     private void backOff(State state, String reason) throws InterruptedException {

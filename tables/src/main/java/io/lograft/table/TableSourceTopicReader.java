@@ -7,7 +7,6 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
-import io.lograft.client.ReadMemory;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -24,25 +23,6 @@ import java.util.Optional;
 
 /** Reads the metadata and the committed records of an Iceberg table's source topic. Owned by: the table's thread. */
 final class TableSourceTopicReader implements AutoCloseable {
-    /**
-     * A consumer that is given any memory ends a poll after a few megabytes of decompressed batches. Otherwise only the
-     * number of records would bound it. The prefetch is bounded by the options, so nothing needs to be refused.
-     */
-    private static final ReadMemory SMALL_POLLS = new ReadMemory() {
-        @Override
-        public boolean tryTake(long bytes) {
-            return true;
-        }
-
-        @Override
-        public void release(long bytes) {}
-
-        @Override
-        public long bytesMax() {
-            return Integer.MAX_VALUE;
-        }
-    };
-
     /** The first offset of a partition at which it differs from what was read. */
     record Divergence(int partition, long offset) {
         /** Returns empty for any other failure. */
@@ -56,6 +36,10 @@ final class TableSourceTopicReader implements AutoCloseable {
 
     private final Lograft cluster;
     private final String topic;
+    private final TableWorkerMemoryBudget budget;
+
+    /** That of the last consumer, or null before the first. */
+    private TableWorkerMemoryBudget.FetchMemory memory;
 
     /** Null while nothing is read. */
     private Consumer consumer;
@@ -63,9 +47,10 @@ final class TableSourceTopicReader implements AutoCloseable {
     private TableSourceTopicId readOrigin;
     private long prefetchBytes;
 
-    TableSourceTopicReader(Lograft cluster, String topic) {
+    TableSourceTopicReader(Lograft cluster, String topic, TableWorkerMemoryBudget budget) {
         this.cluster = cluster;
         this.topic = topic;
+        this.budget = budget;
     }
 
     TableSourceTopicState describe() {
@@ -102,8 +87,18 @@ final class TableSourceTopicReader implements AutoCloseable {
         }
     }
 
-    /** Keeps what was fetched ahead if reading continues where it was. */
-    void startAt(TableSourceTopicId origin, Map<Integer, TableSourceOffset> start, long prefetch) {
+    /** Returns true if the last consumer has dropped a batch, because the worker had no memory for it. */
+    boolean lacksMemory() {
+        return memory != null && memory.wasRefused();
+    }
+
+    /**
+     * Keeps what was fetched ahead if reading continues where it was.
+     *
+     * @param hasTurn if true, close the reader before and after this round
+     */
+    void startAt(TableSourceTopicId origin, Map<Integer, TableSourceOffset> start, boolean hasTurn) {
+        long prefetch = budget.prefetchBytes();
         if (consumer != null && origin.equals(readOrigin) && prefetch == prefetchBytes && marks().equals(start)) {
             return;
         }
@@ -116,7 +111,8 @@ final class TableSourceTopicReader implements AutoCloseable {
                 .prefetchBytes(prefetchBytes)
                 .pollRecordsMax(500)
                 .build();
-        consumer = cluster.consumerWithin(SMALL_POLLS, Optional.empty(), options);
+        memory = budget.fetchMemory(hasTurn);
+        consumer = cluster.consumerWithin(memory, Optional.empty(), options);
         consumer.assign(start.keySet().stream()
                 .map(partition -> new TopicPartition(topic, partition))
                 .toList());
@@ -142,6 +138,9 @@ final class TableSourceTopicReader implements AutoCloseable {
 
     /** Why a partition cannot be read, although the consumer keeps retrying. */
     Optional<String> readFailure() {
+        if (consumer == null) {
+            return Optional.empty();
+        }
         return consumer.assignment().stream()
                 .flatMap(partition -> consumer.readFailure(partition).stream())
                 .map(LograftException::getMessage)
@@ -152,6 +151,7 @@ final class TableSourceTopicReader implements AutoCloseable {
     @Override
     public void close() {
         if (consumer != null) {
+            memory.close();
             consumer.close();
             consumer = null;
         }

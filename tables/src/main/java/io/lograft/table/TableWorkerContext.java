@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import java.util.Comparator;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
@@ -59,7 +60,9 @@ record TableWorkerContext(
                 : Map.of();
         StartupRetry startup = new StartupRetry(context, job.startTimeout());
         List<String> topics = startup.call(() -> topicsOf(job, context, cluster));
-        job.requireOwnTables(topics);
+        // A topic that only matches the pattern stops alone, because anyone may have created it.
+        job.requireOwnTables(job.topics());
+        job.topics().forEach(job::subjectOf);
         return new TableWorkerContext(
                 job,
                 topics,
@@ -121,6 +124,15 @@ record TableWorkerContext(
         }
         return properties.stringPropertyNames().stream()
                 .collect(Collectors.toMap(name -> name, properties::getProperty));
+    }
+
+    /** Returns another topic that the options name or match now, and to which they give the same table. */
+    Optional<String> otherTopicWithTableOf(String topic) {
+        return cluster.admin().listTopics().stream()
+                .map(TopicListing::name)
+                .filter(other -> !other.equals(topic) && (job.topics().contains(other) || job.matchesPattern(other)))
+                .filter(other -> job.tableOf(other).equals(job.tableOf(topic)))
+                .min(Comparator.naturalOrder());
     }
 
     IcebergTableCatalog catalogOf(String topic) {

@@ -36,6 +36,7 @@ class ReleasedTableTest {
         assertThat(rig.lake.table().schema().columns())
                 .filteredOn(column -> !column.name().equals("_message_type"))
                 .isEqualTo(columns);
+        assertThat(rig.lake.table().properties()).containsEntry("write.metadata.delete-after-commit.enabled", "true");
     }
 
     private void writeRecords() throws Exception {

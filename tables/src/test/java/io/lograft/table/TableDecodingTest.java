@@ -1,5 +1,9 @@
 package io.lograft.table;
 
+import io.lograft.table.lake.IcebergTable;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.Semaphore;
+import java.util.ArrayList;
 import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +26,7 @@ class TableDecodingTest {
     private static final String CONNECT = "{'schema':{'type':'struct','optional':false,'fields':[%s]},'payload':%s}";
 
     private final TableRig rig = new TableRig();
+    private final Semaphore writers = new Semaphore(1);
 
     @Test
     void aRoundWithoutAnyUsableSchemaWaitsAndNamesTheCure() throws Exception {
@@ -150,8 +155,35 @@ class TableDecodingTest {
     }
 
     private long decodeAgain() throws Exception {
-        return IcebergErrorRowRepair.run(rig.lake.load(), rig.decoder(), rig.layout, InstantSource.fixed(TestLake.NOW))
+        return decodeAgain(rig.lake.load(), () -> false);
+    }
+
+    private long decodeAgain(IcebergTable table, BooleanSupplier isStopping) throws Exception {
+        return IcebergErrorRowRepair.run(
+                        table, rig.decoder(), rig.layout, InstantSource.fixed(TestLake.NOW), writers, isStopping)
                 .replacedRows();
+    }
+
+    @Test
+    void decodingAgainLetsOthersCommitAndCanBeStopped() throws Exception {
+        byte[] value = {0, 0, 0, 0, 1, 2, 'x'};
+        rig.acceptsUndecoded = true;
+        rig.raw(value).commit();
+        rig.raw(value).commit();
+        rig.avroFields("{'name':'name','type':'string'}");
+        IcebergTable loadedBeforeACommit = rig.lake.load();
+        rig.raw(null).commit();
+        List<Integer> freePermits = new ArrayList<>();
+
+        long replaced = decodeAgain(loadedBeforeACommit, () -> {
+            freePermits.add(writers.availablePermits());
+            return freePermits.size() > 1;
+        });
+
+        assertThat(replaced).isOne();
+        assertThat(freePermits).containsExactly(1, 1);
+        assertThat(rig.lake.load().position().errorRows()).isOne();
+        assertThat(rig.lake.load().position().marks().get(0).offset()).isEqualTo(3);
     }
 
     private static List<Object> metadataOf(Record row) {

@@ -1,7 +1,7 @@
 package io.lograft.table.lake;
 
+import java.util.Optional;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +25,11 @@ import org.slf4j.LoggerFactory;
 final class IcebergDeletionCandidates {
     private static final Logger LOG = LoggerFactory.getLogger(IcebergDeletionCandidates.class);
 
+    /** After so many failures in a row the store is probably down, and each further attempt would wait for it. */
+    private static final int FAILURES_MAX = 100;
+
+    private static final long HASH_END = 1L << 32;
+
     private final IcebergTable lake;
     private final Table table;
 
@@ -34,32 +39,85 @@ final class IcebergDeletionCandidates {
     private final Set<Long> keptSnapshots = new HashSet<>();
     private final Set<String> keptManifests = new HashSet<>();
 
+    private final int namesMax;
+
+    // Only names whose hashes lie in this range are candidates.
+    private final long fromHash;
+    private long endHash = HASH_END;
+
     IcebergDeletionCandidates(IcebergTable lake) {
+        this(lake, Integer.MAX_VALUE);
+    }
+
+    /** Beyond so many names, it leaves a part of them to {@link #rest}. */
+    IcebergDeletionCandidates(IcebergTable lake, int namesMax) {
+        this(lake, namesMax, 0);
+    }
+
+    private IcebergDeletionCandidates(IcebergTable lake, int namesMax, long fromHash) {
         this.lake = lake;
         this.table = lake.iceberg();
+        this.namesMax = namesMax;
+        this.fromHash = fromHash;
     }
 
-    /** Returns false if the file is a candidate already. Add all candidates before you keep any. */
-    boolean add(String url) {
-        return urlsByName
-                .computeIfAbsent(IcebergDataFileName.lastPartOf(url), first -> new HashSet<>(2))
-                .add(url);
+    /** If names were left out, returns an empty set that takes only those. Add the same files to it again. */
+    Optional<IcebergDeletionCandidates> rest() {
+        return endHash == HASH_END
+                ? Optional.empty()
+                : Optional.of(new IcebergDeletionCandidates(lake, namesMax, endHash));
     }
 
-    /** Adds a snapshot's manifest list, manifests, data files and delete files. */
-    void addFilesOf(Snapshot snapshot) throws IOException {
+    /** Add all candidates before you keep any. */
+    void add(String url) {
+        String name = IcebergDataFileName.lastPartOf(url);
+        if (isInRange(name)) {
+            urlsByName.computeIfAbsent(name, first -> new HashSet<>(2)).add(url);
+        }
+        while (urlsByName.size() > namesMax && endHash - fromHash > 1) {
+            endHash = (fromHash + endHash) / 2;
+            urlsByName.keySet().removeIf(other -> !isInRange(other));
+        }
+    }
+
+    private boolean isInRange(String name) {
+        long hash = Integer.toUnsignedLong(name.hashCode());
+        return hash >= fromHash && hash < endHash;
+    }
+
+    boolean contains(String url) {
+        return urlsByName.containsKey(IcebergDataFileName.lastPartOf(url));
+    }
+
+    /** Adds a snapshot's manifest list and manifests, and returns the manifests. */
+    List<ManifestFile> addManifestsOf(Snapshot snapshot) {
+        if (snapshot.manifestListLocation() != null) {
+            add(snapshot.manifestListLocation());
+        }
         try {
-            for (ManifestFile manifest : manifestsOf(snapshot)) {
-                if (add(manifest.path())) {
-                    readPaths(manifest, this::add);
-                }
-            }
+            List<ManifestFile> manifests = manifestsOf(snapshot);
+            manifests.forEach(manifest -> add(manifest.path()));
+            return manifests;
         } catch (NotFoundException missing) {
             // A snapshot that has lost a file must still expire, or the metadata would grow without a bound.
             LOG.debug("the files of snapshot {} of {} are unknown", snapshot.snapshotId(), table.name(), missing);
+            return List.of();
         }
-        if (snapshot.manifestListLocation() != null) {
-            add(snapshot.manifestListLocation());
+    }
+
+    /** Adds a manifest's data files or delete files. */
+    void addFilesOf(ManifestFile manifest) throws IOException {
+        try {
+            readPaths(manifest, this::add);
+        } catch (NotFoundException missing) {
+            LOG.debug("the files of manifest {} are unknown", manifest.path(), missing);
+        }
+    }
+
+    /** Throws if the manifest list cannot be read. Delete nothing then. */
+    void keepManifestsOf(Snapshot snapshot) {
+        if (keptSnapshots.add(snapshot.snapshotId())) {
+            manifestsOf(snapshot).forEach(manifest -> keep(manifest.path()));
         }
     }
 
@@ -67,14 +125,13 @@ final class IcebergDeletionCandidates {
         urlsByName.remove(IcebergDataFileName.lastPartOf(url));
     }
 
-    /** Throws if a manifest cannot be read. Delete nothing then. */
+    /** Keeps a snapshot's data files and delete files. Throws if a manifest cannot be read. Delete nothing then. */
     void keepFilesOf(Snapshot snapshot) throws IOException {
         if (urlsByName.isEmpty() || !keptSnapshots.add(snapshot.snapshotId())) {
             return;
         }
         for (ManifestFile manifest : manifestsOf(snapshot)) {
             if (keptManifests.add(manifest.path())) {
-                keep(manifest.path());
                 readPaths(manifest, this::keep);
             }
         }
@@ -91,13 +148,26 @@ final class IcebergDeletionCandidates {
         }
     }
 
-    /** Deletes the candidates that were not kept. The rows go first, because they may have been erased on purpose. */
+    /** Deletes the candidates that were not kept. It continues after a failure, and throws the first at the end. */
     void delete() throws IOException {
-        for (String url : urlsByName.values().stream()
-                .flatMap(Set::stream)
-                .sorted(Comparator.comparing(url -> url.endsWith(".avro")))
-                .toList()) {
-            lake.files().store().delete(url);
+        IOException failure = null;
+        int failuresInRow = 0;
+        for (String url : urlsByName.values().stream().flatMap(Set::stream).toList()) {
+            try {
+                lake.files().store().delete(url);
+                failuresInRow = 0;
+            } catch (IOException | RuntimeException failed) {
+                if (failure == null) {
+                    failure = new IOException(url + " cannot be deleted", failed);
+                }
+                if (++failuresInRow == FAILURES_MAX) {
+                    break;
+                }
+            }
+        }
+        urlsByName.clear();
+        if (failure != null) {
+            throw failure;
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.table.lake;
 
+import io.lograft.table.column.TableColumns;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.Semaphore;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import java.io.IOException;
@@ -45,20 +48,24 @@ public final class IcebergErrorRowReplacer {
     private final Table table;
     private final Repair repair;
     private final InstantSource clock;
+    private final Semaphore writers;
 
     // These describe the next commit.
     private final List<DataFile> removed = new ArrayList<>();
     private final List<DataFile> added = new ArrayList<>();
     private long removedErrors;
 
-    public IcebergErrorRowReplacer(IcebergTable lake, Repair repair, InstantSource clock) {
+    /** It holds one of the {@code writers} permits for one file at a time, so that other tables can commit. */
+    public IcebergErrorRowReplacer(IcebergTable lake, Repair repair, InstantSource clock, Semaphore writers) {
         this.lake = lake;
         this.table = lake.iceberg();
         this.repair = repair;
         this.clock = clock;
+        this.writers = writers;
     }
 
-    public Result run() throws IOException {
+    /** Once {@code isStopping} is true, it commits what it has replaced, and leaves the other files. */
+    public Result run(BooleanSupplier isStopping) throws IOException, InterruptedException {
         if (table.currentSnapshot() == null) {
             return new Result(0, 0);
         }
@@ -78,7 +85,16 @@ public final class IcebergErrorRowReplacer {
         }
         long replaced = 0;
         for (DataFile file : files) {
-            replaced += replaceIn(file);
+            if (isStopping.getAsBoolean()) {
+                break;
+            }
+            writers.acquire();
+            try {
+                reload();
+                replaced += replaceIn(file);
+            } finally {
+                writers.release();
+            }
             if (removed.size() == COMMIT_FILES_MAX
                     || removed.stream().mapToLong(DataFile::fileSizeInBytes).sum() >= COMMIT_BYTES_MAX) {
                 commit(snapshot);
@@ -88,6 +104,16 @@ public final class IcebergErrorRowReplacer {
             commit(snapshot);
         }
         return new Result(replaced, skipped);
+    }
+
+    /** Rows that another worker has appended are no conflict. But the repair builds its rows for the columns it knows. */
+    private void reload() throws IOException {
+        TableColumns before = lake.columns();
+        table.refresh();
+        TableColumns after = lake.columns();
+        if (!after.schema().sameSchema(before.schema()) || !after.encodedLinks().equals(before.encodedLinks())) {
+            throw new IOException("another program has changed the table's columns while rows were decoded again");
+        }
     }
 
     private int replaceIn(DataFile file) throws IOException {
@@ -110,8 +136,14 @@ public final class IcebergErrorRowReplacer {
         return replaced.cardinality();
     }
 
-    private void commit(long snapshot) throws IOException {
-        NewRows rows = repair.finish();
+    private void commit(long snapshot) throws IOException, InterruptedException {
+        NewRows rows;
+        writers.acquire();
+        try {
+            rows = repair.finish();
+        } finally {
+            writers.release();
+        }
         added.addAll(rows.files());
         if (rowsOf(added) != rowsOf(removed)) {
             throw new IllegalStateException("decoding again has made " + rowsOf(added) + " rows of " + rowsOf(removed));
@@ -119,6 +151,7 @@ public final class IcebergErrorRowReplacer {
         if (added.stream().anyMatch(file -> IcebergTable.isTooOld(file, clock.instant()))) {
             throw new IOException("decoding again has taken too long for one commit");
         }
+        reload();
         IcebergCommittedOffsets from = lake.position();
         String to = from.plusErrorRows(rows.errorRows() - removedErrors).encoded();
         lake.files().cancelDeletions();

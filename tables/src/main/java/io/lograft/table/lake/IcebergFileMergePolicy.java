@@ -1,5 +1,9 @@
 package io.lograft.table.lake;
 
+import java.util.stream.LongStream;
+import java.util.stream.IntStream;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +18,40 @@ final class IcebergFileMergePolicy {
 
     private static final int FILES_MAX = 1_000;
 
+    /** The partitions of one merge, and whether more files wait that are not alone in their partitions. */
+    record Choice(Set<Integer> partitions, boolean hasLeftOut) {}
+
     private IcebergFileMergePolicy() {}
+
+    /**
+     * Chooses the partitions with the most small files, as far as they have at most so many together. It takes at least
+     * one, but none with a single file. It needs only a few bytes for each file.
+     *
+     * @param partitionOfEachFile identifies the partitions by any numbers
+     */
+    static Choice fullestPartitions(IntStream partitionOfEachFile, int filesMax) {
+        int[] sorted = partitionOfEachFile.sorted().toArray();
+        LongStream.Builder countsAndPartitions = LongStream.builder();
+        int start = 0;
+        for (int end = 1; end <= sorted.length; end++) {
+            if (end == sorted.length || sorted[end] != sorted[start]) {
+                if (end - start > 1) {
+                    countsAndPartitions.add(((long) (end - start) << 32) | Integer.toUnsignedLong(sorted[start]));
+                }
+                start = end;
+            }
+        }
+        long[] ranked = countsAndPartitions.build().sorted().toArray();
+        Set<Integer> chosen = new HashSet<>();
+        long files = 0;
+        for (int rank = ranked.length - 1; rank >= 0 && files <= filesMax; rank--) {
+            files += ranked[rank] >> 32;
+            if (files <= filesMax || chosen.isEmpty()) {
+                chosen.add((int) ranked[rank]);
+            }
+        }
+        return new Choice(chosen, files > filesMax);
+    }
 
     /**
      * Returns groups of files, each of which is merged into one.

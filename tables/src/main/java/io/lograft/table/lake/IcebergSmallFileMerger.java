@@ -1,5 +1,9 @@
 package io.lograft.table.lake;
 
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import java.util.stream.IntStream;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +37,7 @@ final class IcebergSmallFileMerger {
     /** The limit for one merge. The table gets no records meanwhile, so the rest waits for the next one. */
     private static final long BYTES_MAX = 256 << 20;
 
-    private static final int CANDIDATES_MAX = 20_000;
+    static final int CANDIDATES_MAX = 20_000;
 
     /** A partition that has got no file for this long is unlikely to get more. */
     private static final Duration SETTLED_AGE = Duration.ofDays(1);
@@ -42,17 +46,21 @@ final class IcebergSmallFileMerger {
     private final Table table;
     private final InstantSource clock;
     private final Semaphore writers;
+    private final int candidatesMax;
+    private boolean hasLeftOut;
 
-    IcebergSmallFileMerger(IcebergTable lake, InstantSource clock, Semaphore writers) {
+    IcebergSmallFileMerger(IcebergTable lake, InstantSource clock, Semaphore writers, int candidatesMax) {
+        this.candidatesMax = candidatesMax;
         this.lake = lake;
         this.table = lake.iceberg();
         this.clock = clock;
         this.writers = writers;
     }
 
-    void run() throws IOException, InterruptedException {
+    /** Returns true if it has merged files, and the table had more candidates than one merge takes. */
+    boolean run() throws IOException, InterruptedException {
         if (table.currentSnapshot() == null) {
-            return;
+            return false;
         }
         long snapshot = table.currentSnapshot().snapshotId();
         List<DataFile> replaced = new ArrayList<>();
@@ -76,30 +84,67 @@ final class IcebergSmallFileMerger {
         if (!replaced.isEmpty() && written.stream().noneMatch(file -> IcebergTable.isTooOld(file, clock.instant()))) {
             try {
                 commit(snapshot, replaced, written);
+                return hasLeftOut;
             } catch (ValidationException | CommitFailedException overtaken) {
                 LOG.debug("another writer has changed {} during a merge, which is dropped", table.name(), overtaken);
             }
         }
+        return false;
     }
 
-    private List<List<DataFile>> groups() throws IOException {
+    /** Returns the small files that may be merged. If there are too many, it takes the partitions that have the most. */
+    private List<DataFile> candidates() throws IOException {
+        List<DataFile> files = new ArrayList<>();
+        IntStream.Builder partitions = IntStream.builder();
+        forEachSmallFile(file -> {
+            partitions.add(partitionHashOf(file));
+            if (files.size() <= candidatesMax) {
+                files.add(file);
+            }
+        });
+        if (files.size() > candidatesMax) {
+            files.clear();
+            IcebergFileMergePolicy.Choice choice =
+                    IcebergFileMergePolicy.fullestPartitions(partitions.build(), candidatesMax);
+            hasLeftOut = choice.hasLeftOut();
+            forEachSmallFile(file -> {
+                if (files.size() < candidatesMax && choice.partitions().contains(partitionHashOf(file))) {
+                    files.add(file);
+                }
+            });
+        }
+        return files;
+    }
+
+    /** Iceberg's own hash is the same for many neighbouring partitions, such as those of hours and buckets. */
+    private int partitionHashOf(DataFile file) {
+        CRC32C hash = new CRC32C();
+        hash.update(table.spec().partitionToPath(file.partition()).getBytes(StandardCharsets.UTF_8));
+        return (int) hash.getValue();
+    }
+
+    private void forEachSmallFile(Consumer<DataFile> action) throws IOException {
         int spec = table.spec().specId();
-        Map<StructLike, List<DataFile>> byPartition =
-                StructLikeMap.create(table.spec().partitionType());
-        int count = 0;
         try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
             for (FileScanTask task : tasks) {
                 DataFile file = task.file();
                 if (file.fileSizeInBytes() < IcebergFileMergePolicy.SMALL_BYTES
                         && file.specId() == spec
                         && task.deletes().isEmpty()
-                        && IcebergDataFileName.of(file.location()).isPresent()
-                        && count++ < CANDIDATES_MAX) {
-                    byPartition
-                            .computeIfAbsent(file.partition(), first -> new ArrayList<>())
-                            .add(file);
+                        && IcebergDataFileName.of(file.location()).isPresent()) {
+                    action.accept(file);
                 }
             }
+        }
+    }
+
+    private List<List<DataFile>> groups() throws IOException {
+        Map<StructLike, List<DataFile>> byPartition =
+                StructLikeMap.create(table.spec().partitionType());
+        for (DataFile file : candidates()) {
+            byPartition
+                    .computeIfAbsent(file.partition(), first -> new ArrayList<>())
+                    .add(file);
         }
         List<List<DataFile>> groups = new ArrayList<>();
         for (List<DataFile> files : byPartition.values()) {

@@ -1,5 +1,10 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.ManifestFile;
+import java.util.HashMap;
+import java.util.Collection;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,12 +41,19 @@ final class IcebergSnapshotExpiry {
     /** Snapshots are kept at least this long, because running queries may still read them. */
     private static final Duration AGE_MIN = Duration.ofHours(1);
 
+    /** The names of so many files take about 35 MB. More files are deleted in several passes. */
+    private static final int NAMES_MAX = 64_000;
+
     /** When a snapshot was committed, and what it takes in the table's metadata. */
     record Entry(long timeMs, long bytes) {}
 
     private IcebergSnapshotExpiry() {}
 
     static void run(IcebergTable lake, Instant now) throws IOException {
+        run(lake, now, NAMES_MAX);
+    }
+
+    static void run(IcebergTable lake, Instant now, int namesMax) throws IOException {
         Table table = lake.iceberg();
         ExpireSnapshots expiry = table.expireSnapshots()
                 .expireOlderThan(keptFromMs(table, now))
@@ -50,29 +62,76 @@ final class IcebergSnapshotExpiry {
         if (expired.isEmpty()) {
             return;
         }
-        // Everything is read before the commit. After it, no program could find these files again.
-        IcebergDeletionCandidates freed = new IcebergDeletionCandidates(lake);
-        ReachableFileUtil.statisticsFilesLocations(table).forEach(freed::add);
+        // Everything is read once before the commit. If that failed after it, no program could find these files again.
+        IcebergDeletionCandidates metadata = new IcebergDeletionCandidates(lake);
+        ReachableFileUtil.statisticsFilesLocations(table).forEach(metadata::add);
+        Map<String, ManifestFile> manifests = new HashMap<>();
         for (Snapshot snapshot : expired) {
-            freed.addFilesOf(snapshot);
+            metadata.addManifestsOf(snapshot).forEach(manifest -> manifests.put(manifest.path(), manifest));
         }
-        keepWhatStays(table, expired, freed);
-        expiry.commit();
-        // A catalog may confirm a commit and lose it.
+        stayingOf(table, expired).forEach(metadata::keepManifestsOf);
+        // A manifest that stays has only files that stay, and those are most of the table.
+        manifests.keySet().removeIf(path -> !metadata.contains(path));
+        IcebergDeletionCandidates rows = new IcebergDeletionCandidates(lake, namesMax);
+        addFiles(manifests.values(), rows);
+        keepFiles(stayingOf(table, expired), rows);
+
+        List<IOException> failures = new ArrayList<>();
+        try {
+            expiry.commit();
+        } catch (CommitStateUnknownException unknown) {
+            failures.add(new IOException("the expiry of snapshots was not confirmed", unknown));
+        }
+        // A catalog may also confirm a commit and lose it.
         table.refresh();
         if (expired.stream().allMatch(snapshot -> table.snapshot(snapshot.snapshotId()) == null)) {
-            keepWhatStays(table, expired, freed);
-            ReachableFileUtil.statisticsFilesLocations(table).forEach(freed::keep);
-            freed.delete();
+            List<Snapshot> staying = stayingOf(table, expired);
+            staying.forEach(metadata::keepManifestsOf);
+            ReachableFileUtil.statisticsFilesLocations(table).forEach(metadata::keep);
+            // The rows go first, because they may have been erased on purpose.
+            while (rows != null) {
+                keepFiles(staying, rows);
+                delete(rows, failures);
+                rows = rows.rest().orElse(null);
+                if (rows != null) {
+                    addFiles(manifests.values(), rows);
+                }
+            }
+            delete(metadata, failures);
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+    }
+
+    private static void addFiles(Collection<ManifestFile> manifests, IcebergDeletionCandidates rows)
+            throws IOException {
+        for (ManifestFile manifest : manifests) {
+            rows.addFilesOf(manifest);
+        }
+    }
+
+    private static void keepFiles(List<Snapshot> staying, IcebergDeletionCandidates rows) throws IOException {
+        for (Snapshot snapshot : staying) {
+            rows.keepFilesOf(snapshot);
+        }
+    }
+
+    private static void delete(IcebergDeletionCandidates files, List<IOException> failures) {
+        try {
+            files.delete();
+        } catch (IOException failed) {
+            failures.add(new IOException("files of expired snapshots are left over", failed));
         }
     }
 
     /**
-     * A worker's snapshot has only files of its parent, and new ones. So it need not be read if its parent stays, and
-     * if it is newer than all that expire. That usually leaves one snapshot to read, however many stay.
+     * Returns the snapshots that stay and must be read. A worker's snapshot has only files of its parent, and new ones.
+     * So it need not be read if its parent stays, and if it is newer than all that expire. That usually leaves one
+     * snapshot to read, however many stay.
      */
-    private static void keepWhatStays(Table table, List<Snapshot> expired, IcebergDeletionCandidates freed)
-            throws IOException {
+    private static List<Snapshot> stayingOf(Table table, List<Snapshot> expired) {
+        List<Snapshot> staying = new ArrayList<>();
         Set<Long> expiredIds = expired.stream().map(Snapshot::snapshotId).collect(Collectors.toSet());
         long lastExpired =
                 expired.stream().mapToLong(Snapshot::sequenceNumber).max().orElseThrow();
@@ -84,9 +143,10 @@ final class IcebergSnapshotExpiry {
                     && table.snapshot(parent) != null
                     && !expiredIds.contains(parent);
             if (!expiredIds.contains(snapshot.snapshotId()) && !isCoveredByParent) {
-                freed.keepFilesOf(snapshot);
+                staying.add(snapshot);
             }
         }
+        return staying;
     }
 
     private static long keptFromMs(Table table, Instant now) {

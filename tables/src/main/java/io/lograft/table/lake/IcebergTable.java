@@ -59,7 +59,7 @@ public final class IcebergTable {
     /** About what a column takes in the JSON of one schema. */
     private static final int COLUMN_BYTES = 100;
 
-    /** Manifests are read whole, and maintenance keeps the names of files. Neither grows beyond so many files. */
+    /** Manifests are read one at a time, and each step of maintenance keeps the names of at most so many files. */
     private static final int COUNTED_FILES_MAX = 100_000;
 
     /** What a data file counts for, beside the JSON of the metadata. */

@@ -35,6 +35,10 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
             IcebergTable.DEFAULTS.forEach(
                     (key, value) -> wanted.putIfAbsent(key, table.properties().getOrDefault(key, value)));
         }
+        // Tables of Lograft 0.5.0 lack it, and a catalog would keep every version of their metadata.
+        if (!table.properties().containsKey(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED)) {
+            wanted.putIfAbsent(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true");
+        }
         setProperties(table, wanted);
         applyPartitioningTo(lake);
     }

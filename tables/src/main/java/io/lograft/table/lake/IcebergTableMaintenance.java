@@ -13,11 +13,15 @@ import org.apache.iceberg.util.PropertyUtil;
 public final class IcebergTableMaintenance {
     private IcebergTableMaintenance() {}
 
-    /** Holds one of the {@code writers} permits while it merges a group of files, and at no other time. */
-    public static void run(IcebergTable table, InstantSource clock, Semaphore writers)
+    /**
+     * Holds one of the {@code writers} permits while it merges a group of files, and at no other time.
+     *
+     * @return true if the table has more small files than one run merges, so that the next should follow soon
+     */
+    public static boolean run(IcebergTable table, InstantSource clock, Semaphore writers)
             throws IOException, InterruptedException {
         try {
-            new IcebergSmallFileMerger(table, clock, writers).run();
+            return new IcebergSmallFileMerger(table, clock, writers, IcebergSmallFileMerger.CANDIDATES_MAX).run();
         } finally {
             // A file that cannot be merged must not let the metadata grow.
             if (PropertyUtil.propertyAsBoolean(table.iceberg().properties(), TableProperties.GC_ENABLED, true)) {

@@ -1,5 +1,8 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.DeleteFiles;
+import java.util.stream.IntStream;
+import java.util.Set;
 import static io.lograft.table.lake.TestLake.NOW;
 import static io.lograft.table.lake.TestLake.appendUpTo;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -207,6 +210,55 @@ class IcebergTableMaintenanceTest {
         Table table = lake.load().iceberg();
         assertThat(stored(".avro"))
                 .hasSize(1 + table.currentSnapshot().allManifests(table.io()).size());
+    }
+
+    @Test
+    void moreFilesThanFitInMemoryAreDeletedInPasses() throws Exception {
+        Table table = lake.load().iceberg();
+        String kept = lake.dataFiles().getFirst().location();
+        table.rewriteManifests().clusterBy(file -> 0).commit();
+        DeleteFiles deletion = table.newDelete();
+        lake.dataFiles().stream().filter(file -> !file.location().equals(kept)).forEach(deletion::deleteFile);
+        deletion.commit();
+
+        IcebergSnapshotExpiry.run(lake.load(), MUCH_LATER, 1);
+
+        assertThat(stored(".parquet")).containsExactly(kept);
+        assertThat(lake.offsets()).hasSize(1);
+    }
+
+    @Test
+    void aLostAnswerAndAFileThatCannotBeDeletedLeaveNoOtherFile() throws Exception {
+        String stuck = lake.dataFiles().getFirst().location();
+        String last = overwriteAsOwner("last.parquet");
+        IcebergTable loaded = lake.load();
+        lake.isReadOnly = url -> url.equals(stuck) || url.endsWith("version-hint.text");
+
+        assertThatThrownBy(() -> IcebergSnapshotExpiry.run(loaded, MUCH_LATER)).hasRootCauseMessage("read-only");
+
+        assertThat(stored(".parquet")).containsExactlyInAnyOrder(stuck, last);
+        Table table = loaded.iceberg();
+        assertThat(stored(".avro"))
+                .hasSize(1 + table.currentSnapshot().allManifests(table.io()).size());
+    }
+
+    @Test
+    void aMergeThatLeavesFilesOutAsksForAnother() throws Exception {
+        InstantSource clock = InstantSource.fixed(NOW.plus(Duration.ofDays(2)));
+
+        assertThat(new IcebergSmallFileMerger(lake.load(), clock, new Semaphore(1), 2).run())
+                .isTrue();
+        assertThat(lake.dataFiles()).hasSize(2);
+    }
+
+    @Test
+    void theFullestPartitionsAreMergedFirstAndSingleFilesDoNotCount() {
+        int[] partitions = {1, 2, 3, 4, 4, -5, -5, -5, 6};
+
+        assertThat(IcebergFileMergePolicy.fullestPartitions(IntStream.of(partitions), 4))
+                .isEqualTo(new IcebergFileMergePolicy.Choice(Set.of(-5), true));
+        assertThat(IcebergFileMergePolicy.fullestPartitions(IntStream.of(partitions), 5))
+                .isEqualTo(new IcebergFileMergePolicy.Choice(Set.of(-5, 4), false));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.lograft.table.lake;
 
+import java.io.UncheckedIOException;
+import java.util.function.Predicate;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -38,6 +40,9 @@ public class TestLake implements TableFileStore {
     public static final Instant NOW = Instant.parse("2020-01-10T12:00:00Z");
 
     final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
+
+    /** Writing or deleting these files fails. */
+    Predicate<String> isReadOnly = url -> false;
 
     /** As a worker that has just started. */
     public IcebergTable load() throws IOException {
@@ -124,6 +129,9 @@ public class TestLake implements TableFileStore {
 
     @Override
     public void write(String url, List<ByteBuffer> parts) throws IOException {
+        if (isReadOnly.test(url)) {
+            throw new IOException("read-only");
+        }
         ByteBuffer whole = ByteBuffer.allocate(
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
         parts.forEach(whole::put);
@@ -144,6 +152,9 @@ public class TestLake implements TableFileStore {
 
     @Override
     public void delete(String url) {
+        if (isReadOnly.test(url)) {
+            throw new UncheckedIOException(new IOException("read-only"));
+        }
         files.remove(keyOf(url));
     }
 }
