@@ -182,6 +182,7 @@ public final class SimMachine {
     void slowDisk(int newFsyncMaxMs) {
         faultInjected();
         fsyncMaxMs = newFsyncMaxMs;
+        fsyncMinMs = Math.min(fsyncMinMs, newFsyncMaxMs);
     }
 
     /** Every fsync takes this long. */
