@@ -121,6 +121,11 @@ enum CombinedMistake {
                 .toList();
     }
 
+    /** Returns true if the mistake shows only when a stage with expiring input starts long after a restore. */
+    boolean needsLateReader() {
+        return this == RESTORED_INPUT_EXPIRES_UNREAD;
+    }
+
     boolean holdsRecordsOf(String topic, CombinedTopics.Input input) {
         return this != PURGED_INPUT_NOT_HELD || !input.isPurged() || !topic.equals(input.topic);
     }

@@ -66,7 +66,8 @@ final class CombinedTopics {
     CombinedTopics(SimWorld world, CombinedMistake mistake) {
         this.world = world;
         this.mistake = mistake;
-        this.input = Input.values()[world.between(0, Input.values().length - 1)];
+        Input drawn = Input.values()[world.between(0, Input.values().length - 1)];
+        this.input = mistake.needsLateReader() ? Input.EXPIRING : drawn;
     }
 
     /** Unique in the run, and the same in each run of the seed. */

@@ -41,7 +41,8 @@ final class PurgingStage implements CombinedPart {
                 input -> results.has(input) || isReplaced(input),
                 results::hasLost);
         // After a restore, retention gets time to strike before the stage starts.
-        cluster.after(world.between(0, cluster.number() == 1 ? 0 : 4_000), this::next);
+        int delayMaxMs = run.mistake().needsLateReader() ? 30_000 : 4_000;
+        cluster.after(world.between(0, cluster.number() == 1 ? 0 : delayMaxMs), this::next);
     }
 
     /** A reader of a compacted topic may miss a record for a later one of its key, but not a last tombstone. */
