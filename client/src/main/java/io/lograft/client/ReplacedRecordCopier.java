@@ -1,12 +1,14 @@
 package io.lograft.client;
 
+import java.util.Optional;
+import java.util.HashMap;
+import io.lograft.record.Murmur2;
 import java.util.stream.Stream;
 import java.util.stream.Collectors;
 import java.util.concurrent.locks.LockSupport;
 import io.lograft.record.Compression;
 import io.lograft.client.RestoreAdmin.RefusedRecord;
 import io.lograft.client.RestoreAdmin.CopiedRecords;
-import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -25,7 +27,8 @@ import java.util.regex.Pattern;
  *
  * <p>The brokers store the progress, so the process may die at any time. A group with the replaced topic's name commits
  * each offset once the records before it are acknowledged. Records beyond that offset may have been written too. They
- * are sent again by a named producer whose sequences follow their offsets, so the leaders drop them.
+ * are sent again by a named producer whose sequences follow their offsets, so the leaders drop them. That needs each
+ * record to go to the same partition again, so the group also stores the partition counts of the first attempt.
  */
 final class ReplacedRecordCopier {
     private static final Duration POLL_TIME = Duration.ofMillis(200);
@@ -40,6 +43,7 @@ final class ReplacedRecordCopier {
     private static final Pattern COUNTS = Pattern.compile("copied (\\d{1,18}), refused (\\d{1,18})(.*)");
 
     private static final Pattern REFUSAL = Pattern.compile(", (\\w+) at (\\d{1,18})");
+    private static final Pattern MAPPING = Pattern.compile(", from (\\d{1,9}) to (\\d{1,9}) partitions");
     private static final int NAMED_REFUSALS_MAX = 10;
     private static final int PASSES_MAX = 5;
 
@@ -48,6 +52,20 @@ final class ReplacedRecordCopier {
             ProducerOptions.builder().compression(Compression.GZIP).build();
 
     private static final CopiedRecords NONE = new CopiedRecords(0, 0, List.of());
+
+    /** The errors that are about a record's own content. Any other error ends the copy. */
+    private static final Set<ErrorCode> CONTENT_ERRORS =
+            Set.of(ErrorCode.RECORD_TOO_LARGE, ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_TIMESTAMP);
+
+    /** The partition counts of the replaced and the restored topic when the copy began. */
+    private record PartitionMapping(int sourceCount, int targetCount) {
+        /** A topic that a client has created often has another partition count. A key then chooses its partition again. */
+        int targetOf(ConsumerRecord record) {
+            return sourceCount == targetCount || !record.hasKey()
+                    ? record.partition() % targetCount
+                    : Murmur2.partition(record.key(), targetCount);
+        }
+    }
 
     private final Session session;
     private final Consumer reader;
@@ -109,32 +127,66 @@ final class ReplacedRecordCopier {
     }
 
     private CopiedRecords copyUpTo(Map<Integer, Long> ends) {
+        if (ends.values().stream().allMatch(endOffset -> endOffset == 0)) {
+            return NONE;
+        }
+        PartitionMapping mapping = storeMapping();
         CopiedRecords total = NONE;
         for (TopicPartition source : sources) {
             long endOffset = ends.get(source.partition());
-            total = endOffset == 0 ? total : sum(total, copyPartition(source, endOffset));
+            total = endOffset == 0 ? total : sum(total, copyPartition(source, endOffset, mapping));
         }
         return total;
     }
 
-    private CopiedRecords copyPartition(TopicPartition source, long endOffset) {
+    /** Returns the stored mapping, or else the present one. Afterwards every source partition has it committed. */
+    private PartitionMapping storeMapping() {
+        Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(Set.copyOf(sources));
+        PartitionMapping mapping = sources.stream()
+                .flatMap(source -> mappingOf(committed.get(source)).stream())
+                .findFirst()
+                .orElseGet(() -> new PartitionMapping(sources.size(), restoredPartitionCount));
+        Map<TopicPartition, OffsetAndMetadata> missing = new HashMap<>();
+        reader.assign(sources);
+        for (TopicPartition source : sources) {
+            if (mappingOf(committed.get(source)).isEmpty()) {
+                String metadata = metadataOf(countsOf(source, committed.get(source)), mapping);
+                missing.put(source, new OffsetAndMetadata(reader.position(source), -1, metadata));
+            }
+        }
+        if (!missing.isEmpty()) {
+            reader.commit(missing);
+        }
+        return mapping;
+    }
+
+    private static Optional<PartitionMapping> mappingOf(OffsetAndMetadata committed) {
+        return MAPPING.matcher(committed == null ? "" : committed.metadata())
+                .results()
+                .findFirst()
+                .map(found -> new PartitionMapping(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))));
+    }
+
+    private CopiedRecords copyPartition(TopicPartition source, long endOffset, PartitionMapping mapping) {
         CopiedRecords counts = countsOf(source, reader.committed(Set.of(source)).get(source));
         reader.assign(source);
         String producerName = source.topic() + "-" + source.partition();
         try (NamedProducer writer = new NamedProducer(session, producerName, WRITING)) {
             for (long position = reader.position(source); position < endOffset; position = reader.position(source)) {
-                counts = sum(counts, write(writer, readFrom(source, position)));
-                reader.commit(Map.of(source, new OffsetAndMetadata(reader.position(source), -1, metadataOf(counts))));
+                counts = sum(counts, write(writer, readFrom(source, position), mapping));
+                String metadata = metadataOf(counts, mapping);
+                reader.commit(Map.of(source, new OffsetAndMetadata(reader.position(source), -1, metadata)));
             }
         }
         return counts;
     }
 
-    private static String metadataOf(CopiedRecords counts) {
+    private static String metadataOf(CopiedRecords counts, PartitionMapping mapping) {
         return "copied " + counts.copiedCount() + ", refused " + counts.refusedCount()
                 + counts.firstRefused().stream()
                         .map(refused -> ", " + refused.error() + " at " + refused.offset())
-                        .collect(Collectors.joining());
+                        .collect(Collectors.joining())
+                + ", from " + mapping.sourceCount() + " to " + mapping.targetCount() + " partitions";
     }
 
     private static CopiedRecords countsOf(TopicPartition source, OffsetAndMetadata committed) {
@@ -165,15 +217,15 @@ final class ReplacedRecordCopier {
     }
 
     /** A record that the restored topic refuses for its content is counted, so that it does not hold up the others. */
-    private CopiedRecords write(NamedProducer writer, List<ConsumerRecord> records) {
+    private CopiedRecords write(NamedProducer writer, List<ConsumerRecord> records, PartitionMapping mapping) {
         List<CompletableFuture<RecordMetadata>> outcomes = new ArrayList<>();
-        records.forEach(record -> outcomes.add(writer.send(copyOf(record), record.offset() + 1)));
+        records.forEach(record -> outcomes.add(writer.send(copyOf(record, mapping), record.offset() + 1)));
         List<RefusedRecord> refused = new ArrayList<>();
         for (int index = 0; index < records.size(); index++) {
             try {
                 AdminCalls.join(outcomes.get(index));
             } catch (LograftException failure) {
-                if (NamedProducerFailureTracker.blocksLaterRecords(failure.code())) {
+                if (!CONTENT_ERRORS.contains(failure.code())) {
                     throw failure;
                 }
                 ConsumerRecord record = records.get(index);
@@ -184,12 +236,9 @@ final class ReplacedRecordCopier {
         return new CopiedRecords(records.size() - refused.size(), refused.size(), refused);
     }
 
-    /** A topic that a client has created often has another partition count. A key then chooses its partition again. */
-    private ProducerRecord copyOf(ConsumerRecord record) {
-        ProducerRecord copy = ProducerRecord.of(restored, record.key(), record.value());
-        if (sources.size() == restoredPartitionCount || !record.hasKey()) {
-            copy = copy.withPartition(record.partition() % restoredPartitionCount);
-        }
+    private ProducerRecord copyOf(ConsumerRecord record, PartitionMapping mapping) {
+        ProducerRecord copy =
+                ProducerRecord.of(restored, record.key(), record.value()).withPartition(mapping.targetOf(record));
         for (RecordHeader header : record.headers()) {
             copy = copy.withHeader(header.key(), header.value());
         }

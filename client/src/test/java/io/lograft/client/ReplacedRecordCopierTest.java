@@ -1,5 +1,12 @@
 package io.lograft.client;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.lograft.model.ErrorCode;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.RestoreAdmin.CopiedRecords;
@@ -81,6 +88,50 @@ final class ReplacedRecordCopierTest {
         assertThat(copy().copiedCount()).isEqualTo(1);
     }
 
+    @Test
+    void noRecordIsWrittenBeforeThePartitionCountsAreStored() {
+        fake.createTopic("orders", 1);
+        fake.createTopic(REPLACED, 2);
+        send(ProducerRecord.of(REPLACED, "key", "value").withPartition(0));
+        fake.groups.refuseNextCommit(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+
+        assertThatThrownBy(this::copy).isInstanceOf(LograftException.class);
+        assertThat(fake.records(new TopicPartition("orders", 0))).isEmpty();
+
+        assertThat(copy().copiedCount()).isOne();
+        assertThat(fake.groups.committed(new TopicPartition(REPLACED, 1))).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void partitionsThatAreAddedDuringAnInterruptedCopyDoNotMoveItsRecords(int partitionCount) {
+        fake.createTopic("orders", partitionCount);
+        fake.createTopic(REPLACED, 3);
+        for (int key = 0; key < 30; key++) {
+            send(ProducerRecord.of(REPLACED, "key-" + key, "value").withPartition(key % 3));
+        }
+        // The records are written, but their offsets are not committed.
+        Map<TopicPartition, OffsetAndMetadata> atFirstWrite = new HashMap<>();
+        Set<TopicPartition> sources = Set.of(
+                new TopicPartition(REPLACED, 0), new TopicPartition(REPLACED, 1), new TopicPartition(REPLACED, 2));
+        copy();
+        try (Consumer consumer = cluster.consumer(REPLACED)) {
+            consumer.committed(sources)
+                    .forEach((source, committed) -> atFirstWrite.put(
+                            source,
+                            new OffsetAndMetadata(0, -1, committed.metadata().replace("copied 10", "copied 0"))));
+            consumer.commit(atFirstWrite);
+        }
+        fake.addPartitions("orders", 7);
+
+        try (Lograft repeating = Lograft.connect(fake.bootstrap())) {
+            assertThat(copy(repeating)).isEqualTo(new CopiedRecords(30, 0, List.of()));
+        }
+        assertThat(IntStream.range(0, 7).map(number -> fake.records(new TopicPartition("orders", number))
+                        .size()).sum())
+                .isEqualTo(30);
+    }
+
     private RecordMetadata send(ProducerRecord record) {
         try (Producer producer = cluster.producer()) {
             return producer.send(record).join();
@@ -88,10 +139,14 @@ final class ReplacedRecordCopierTest {
     }
 
     private CopiedRecords copy() {
+        return copy(cluster);
+    }
+
+    private CopiedRecords copy(Lograft client) {
         fake.describesLogs = true;
         RestoreAdmin.RestoredTopic topic = new RestoreAdmin.RestoredTopic(
                 "orders", new TopicId(1, 1), 0, 0, 0, 0, Optional.empty(), Optional.empty());
-        return cluster.admin()
+        return client.admin()
                 .restores()
                 .copyReplacedRecords(
                         new RestoreAdmin.RestoredTopicReport(topic, List.of(), List.of(), true, Optional.of(REPLACED)));
