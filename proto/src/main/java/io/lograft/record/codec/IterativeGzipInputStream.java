@@ -8,7 +8,7 @@ import java.util.zip.GZIPInputStream;
  * Reads gzip with any number of members. The JDK's stream calls itself for each member that has no bytes, so a client
  * could overflow the stack with a few thousand of them. Not thread-safe.
  */
-public final class IterativeGzipInputStream extends GZIPInputStream {
+public class IterativeGzipInputStream extends GZIPInputStream {
     private boolean isReading;
 
     public IterativeGzipInputStream(InputStream compressed, int bufferBytes) throws IOException {

@@ -1,5 +1,6 @@
 package io.lograft.broker.http;
 
+import java.util.zip.ZipException;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.LimitRejectionCounter;
@@ -47,8 +48,8 @@ record HttpBodyDecompressor(
 
     private static InputStream open(String coding, InputStream compressed) throws IOException {
         return switch (coding) {
-            case "gzip", "x-gzip" -> new IterativeGzipInputStream(compressed, PIECE_BYTES);
-            case "deflate" -> new InflaterInputStream(compressed);
+            case "gzip", "x-gzip" -> new WholeGzipInputStream(compressed);
+            case "deflate" -> new WholeZlibInputStream(compressed);
             default -> {
                 Failure unknown =
                         new Failure(ErrorCode.UNSUPPORTED_COMPRESSION, "Content-Encoding must be gzip or deflate");
@@ -75,6 +76,49 @@ record HttpBodyDecompressor(
                 throw new RequestFailedException(HttpBodyMemoryBudget.noRoom(refusals));
             }
             pieces.add(ByteString.copyFrom(buffer, 0, size));
+        }
+    }
+
+    /** Fails if bytes follow the last whole member, which the JDK's stream ignores. */
+    private static final class WholeGzipInputStream extends IterativeGzipInputStream {
+        private static final int TRAILER_BYTES = 8;
+
+        /** The search for a further member also reads from the body, so this is noted when the inflater gets input. */
+        private int bytesAfterBuffer;
+
+        WholeGzipInputStream(InputStream compressed) throws IOException {
+            super(compressed, PIECE_BYTES);
+        }
+
+        @Override
+        protected void fill() throws IOException {
+            super.fill();
+            bytesAfterBuffer = in.available();
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int count) throws IOException {
+            int size = super.read(target, offset, count);
+            if (size < 0 && inf.getRemaining() + bytesAfterBuffer != TRAILER_BYTES) {
+                throw new ZipException("bytes follow the last whole member");
+            }
+            return size;
+        }
+    }
+
+    /** Fails unless the body is exactly one zlib stream. The JDK's stream ignores what follows it. */
+    private static final class WholeZlibInputStream extends InflaterInputStream {
+        WholeZlibInputStream(InputStream compressed) {
+            super(compressed);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int count) throws IOException {
+            int size = super.read(target, offset, count);
+            if (size < 0 && (!inf.finished() || inf.getRemaining() + in.available() > 0)) {
+                throw new ZipException("the stream does not end with the body");
+            }
+            return size;
         }
     }
 }

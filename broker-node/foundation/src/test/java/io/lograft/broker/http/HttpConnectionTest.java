@@ -1,5 +1,6 @@
 package io.lograft.broker.http;
 
+import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -262,6 +263,31 @@ final class HttpConnectionTest {
     }
 
     @Test
+    void aGzipBodyMustEndWithAWholeMember() throws IOException {
+        routes.takingBodiesUpTo(1 << 20, TenantFairSharePool.withShare(1 << 20));
+        reconnect();
+        byte[] second = gzip("b");
+        for (int size = 1; size < second.length; size++) {
+            assertThat(postEncoded("gzip", gzip("a"), Arrays.copyOf(second, size)))
+                    .startsWith("HTTP/1.1 400");
+        }
+        assertThat(postEncoded("gzip", gzip("a"), new byte[50_000], second)).startsWith("HTTP/1.1 400");
+
+        // These members end at every position around the end of the decompressor's buffer.
+        for (int size = 16_340; size < 16_400; size++) {
+            byte[] incompressible = new byte[size];
+            new Random(size).nextBytes(incompressible);
+            ByteArrayOutputStream stored = new ByteArrayOutputStream();
+            try (OutputStream out = new GZIPOutputStream(stored)) {
+                out.write(incompressible);
+            }
+            assertThat(postEncoded("gzip", stored.toByteArray())).startsWith("HTTP/1.1 200");
+            assertThat(postEncoded("gzip", stored.toByteArray(), second)).endsWith("b\n");
+            assertThat(postEncoded("gzip", stored.toByteArray(), new byte[1])).startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
     void aGzipBodyMayHaveAnyNumberOfEmptyMembers() throws IOException {
         routes.takingBodiesUpTo(8 << 20, TenantFairSharePool.withShare(8 << 20));
         reconnect();
@@ -282,6 +308,8 @@ final class HttpConnectionTest {
         }
 
         assertThat(postEncoded("deflate", deflated.toByteArray())).endsWith("body a\n");
+        assertThat(postEncoded("deflate", deflated.toByteArray(), deflated.toByteArray()))
+                .startsWith("HTTP/1.1 400");
         assertThat(postEncoded("UTF-8", new byte[] {'a'})).endsWith("body a\n");
         assertThat(postEncoded("gzip", Arrays.copyOf(gzip("abc"), 15))).startsWith("HTTP/1.1 400");
         assertThat(postEncoded("br", gzip("a"))).startsWith("HTTP/1.1 415").contains("Accept-Encoding: gzip, deflate");
