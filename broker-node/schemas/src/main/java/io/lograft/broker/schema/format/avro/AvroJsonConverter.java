@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format.avro;
 
+import org.apache.avro.LogicalTypes;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
@@ -161,9 +162,12 @@ final class AvroJsonConverter implements AvroValueVisitor {
     static byte[] bytesOf(Schema schema, JsonPrimitive value) {
         OptionalInt scale = decimalScale(schema);
         if (scale.isPresent() && value.isNumber()) {
-            BigInteger unscaled = value.getAsBigDecimal()
-                    .setScale(scale.getAsInt(), RoundingMode.UNNECESSARY)
-                    .unscaledValue();
+            BigDecimal scaled = value.getAsBigDecimal().setScale(scale.getAsInt(), RoundingMode.UNNECESSARY);
+            if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+                    && scaled.precision() > decimal.getPrecision()) {
+                throw new ArithmeticException("the number has more digits than its precision");
+            }
+            BigInteger unscaled = scaled.unscaledValue();
             byte[] digits = unscaled.toByteArray();
             byte[] padded = new byte
                     [Math.max(digits.length, schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 0)];

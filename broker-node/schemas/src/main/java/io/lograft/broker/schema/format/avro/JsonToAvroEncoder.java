@@ -139,8 +139,16 @@ final class JsonToAvroEncoder {
             switch (schema.getType()) {
                 case INT -> out.writeInt(Math.toIntExact(AvroJsonConverter.integerOf(schema, value)));
                 case LONG -> out.writeLong(AvroJsonConverter.integerOf(schema, value));
-                case FLOAT -> out.writeFloat((float) AvroJsonConverter.realOf(value));
-                case DOUBLE -> out.writeDouble(AvroJsonConverter.realOf(value));
+                case FLOAT -> {
+                    float real = (float) AvroJsonConverter.realOf(value);
+                    require(Float.isFinite(real) || !value.isNumber(), schema);
+                    out.writeFloat(real);
+                }
+                case DOUBLE -> {
+                    double real = AvroJsonConverter.realOf(value);
+                    require(Double.isFinite(real) || !value.isNumber(), schema);
+                    out.writeDouble(real);
+                }
                 case BYTES -> out.writeBytes(AvroJsonConverter.bytesOf(schema, value));
                 case FIXED -> {
                     byte[] bytes = AvroJsonConverter.bytesOf(schema, value);

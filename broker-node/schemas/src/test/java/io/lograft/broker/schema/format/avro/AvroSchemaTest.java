@@ -60,6 +60,21 @@ public final class AvroSchemaTest {
         assertThat(record(field.formatted("", "B")).fingerprint()).isNotEqualTo(meaning);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'float'  | 3.4028235e38 | 1e50
+            'float'  | '-Infinity'  | -1e50
+            'double' | 1e50         | 1e400
+            {'type':'bytes','logicalType':'decimal','precision':5,'scale':2} | -999.99 | 12345.6
+            {'type':'fixed','name':'F','size':8,'logicalType':'decimal','precision':5,'scale':2} | 0 | 1e3
+            """)
+    void aNumberBeyondItsTypeIsRefused(String type, String fitting, String tooLarge) throws Exception {
+        ParsedSchema schema = parsed(type);
+
+        assertThat(schema.payloadOf(json(fitting), "")).isNotEmpty();
+        assertThatThrownBy(() -> schema.payloadOf(tooLarge, "")).hasMessageContaining("a value is no ");
+    }
+
     @Test
     void defaultsCannotMakeAShortTextHuge() throws Exception {
         ParsedSchema schema = parsed("{'type':'array','items':{'type':'record','name':'R','fields':["
