@@ -1,5 +1,6 @@
 package io.lograft.broker.rest;
 
+import java.util.Locale;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.HttpFailures;
@@ -125,7 +126,9 @@ final class RestRawBodyParser {
         parameters.number("timestamp", 0, Long.MAX_VALUE).ifPresent(record::setTimestampMs);
         parameters.number("deliver_at", 0, Long.MAX_VALUE).ifPresent(record::setDeliverAtMs);
         parameters.all("header").forEach(header -> record.addHeaders(header(header)));
-        Set<String> given = record.getHeadersList().stream().map(Header::getKey).collect(Collectors.toSet());
+        Set<String> given = record.getHeadersList().stream()
+                .map(header -> header.getKey().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
         RestKeptHeaders.of(posted, parameters).stream()
                 .filter(kept -> !given.contains(kept.getKey()))
                 .forEach(record::addHeaders);

@@ -68,6 +68,8 @@ final class RestBodyFormsTest extends RestApiRig {
         assertThat(lastHeaders()).isEmpty();
         ask(POST + "?header=a=b&keep_header=X-GitHub-*,x-hub-signature-256&keep_header=absent", "{}", sent);
         assertThat(lastHeaders()).containsExactly("a=b", "x-github-event=delete", "x-hub-signature-256=sha256=00");
+        ask(POST + "?keep_header=User-Agent&header=User-Agent=mine", "{}", sent);
+        assertThat(lastHeaders()).containsExactly("User-Agent=mine");
         ask(POST + "?keep_header=*", "{}", sent);
         assertThat(lastHeaders())
                 .containsExactly("user-agent=u", "x-github-event=delete", "x-hub-signature-256=sha256=00");
