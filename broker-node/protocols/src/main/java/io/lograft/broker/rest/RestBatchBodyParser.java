@@ -1,5 +1,8 @@
 package io.lograft.broker.rest;
 
+import java.util.List;
+import java.util.ArrayList;
+import io.lograft.model.Failure;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
@@ -44,7 +47,11 @@ final class RestBatchBodyParser {
             }
             expect(JsonToken.START_ARRAY, "an array");
             while (json.nextToken() != JsonToken.END_ARRAY) {
-                records.add(record());
+                List<Failure> faults = new ArrayList<>();
+                records.add(record(faults));
+                if (!faults.isEmpty()) {
+                    records.refuse(records.size() - 1, faults.getFirst());
+                }
             }
         }
     }
@@ -58,7 +65,8 @@ final class RestBatchBodyParser {
         return field;
     }
 
-    private PublishOneRequest.Builder record() throws IOException {
+    /** Adds to {@code faults} what refuses only this record. */
+    private PublishOneRequest.Builder record(List<Failure> faults) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         PublishOneRequest.Builder request = shared.toBuilder();
         NewRecord.Builder record = request.getRecordBuilder();
@@ -68,8 +76,8 @@ final class RestBatchBodyParser {
                 case "value" ->
                     record.setValue(format == RestEmbeddedFormat.BINARY ? base64() : JsonBodies.bytesOf(json, body));
                 case "partition" -> request.setPartition((int) number(Integer.MAX_VALUE));
-                case "timestamp" -> record.setTimestampMs(number(Long.MAX_VALUE));
-                case "deliver_at" -> record.setDeliverAtMs(number(Long.MAX_VALUE));
+                case "timestamp" -> record.setTimestampMs(time(faults));
+                case "deliver_at" -> record.setDeliverAtMs(time(faults));
                 case "headers" -> readHeaders(record);
                 default -> throw unknown("key, value, partition, headers, timestamp and deliver_at");
             }
@@ -120,6 +128,19 @@ final class RestBatchBodyParser {
     private String text() throws IOException {
         expect(JsonToken.VALUE_STRING, "a string");
         return json.getText();
+    }
+
+    /** A number that is no time is a fault of its record. Any other value makes the body malformed. */
+    private long time(List<Failure> faults) throws IOException {
+        try {
+            return number(Long.MAX_VALUE);
+        } catch (RequestFailedException invalid) {
+            if (!json.currentToken().isNumeric()) {
+                throw invalid;
+            }
+            faults.add(invalid.refusal());
+            return 0;
+        }
     }
 
     private long number(long max) throws IOException {

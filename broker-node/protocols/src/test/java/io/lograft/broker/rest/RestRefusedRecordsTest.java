@@ -29,6 +29,9 @@ final class RestRefusedRecordsTest extends RestApiRig {
             {'key':1,'partition':2}               | 404 | UNKNOWN_PARTITION | partitions 0 to 1, not 2
             {'key':1,'timestamp':99999999999999}  | 400 | INVALID_TIMESTAMP | timestamp is not between
             {'key':1,'deliver_at':99999999999999} | 400 | INVALID_REQUEST   | deleted before it is due
+            {'timestamp':-1,'key':1}              | 400 | INVALID_REQUEST   | timestamp is not in 0..
+            {'timestamp':1.5,'key':1}             | 400 | INVALID_REQUEST   | timestamp is not a whole number
+            {'key':1,'deliver_at':-1}             | 400 | INVALID_REQUEST   | deliver_at is not in 0..
             """)
     void aFaultyRecordFailsItsRequestOrIsSkipped(String faulty, int status, String error, String cause) {
         topic = topicWith(SMALL.requiringKeys());
