@@ -121,6 +121,22 @@ class TableOperationsTest {
                 .containsPattern("clicks +1,?501 +1,?500 ");
     }
 
+    @Test
+    void sigtermCommitsWhatTheWorkerHasRead() throws Exception {
+        first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
+        operator.runs("topic create a -p 1");
+        Process worker = workers.start(
+                first.bootstrap(), "--topic a --to " + directory.resolve("lake") + " --commit-interval 1h");
+        operator.sees("table status", "a +running +0 +0 ");
+        operator.pipes("1\n2\n", "produce a");
+        // A worker shows what it has read only by committing it.
+        Thread.sleep(5_000);
+
+        stop(worker);
+
+        assertThat(workers.said()).containsPattern("a +2 +0 +file:");
+    }
+
     private static void stop(Process worker) throws InterruptedException {
         worker.destroy();
         assertThat(worker.waitFor(Operator.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();

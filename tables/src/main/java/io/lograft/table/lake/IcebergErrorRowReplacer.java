@@ -73,6 +73,7 @@ public final class IcebergErrorRowReplacer {
         List<DataFile> files = new ArrayList<>();
         long skipped = 0;
         try (CloseableIterable<FileScanTask> tasks = table.newScan()
+                .planWith(IcebergThreadPool.THREADS)
                 .filter(Expressions.notNull(IcebergMetadataColumns.ERROR))
                 .planFiles()) {
             for (FileScanTask task : tasks) {
@@ -156,8 +157,9 @@ public final class IcebergErrorRowReplacer {
         String to = from.plusErrorRows(rows.errorRows() - removedErrors).encoded();
         lake.files().cancelDeletions();
         Transaction change = table.newTransaction();
-        OverwriteFiles overwrite =
-                change.newOverwrite().validateFromSnapshot(snapshot).validateNoConflictingDeletes();
+        OverwriteFiles overwrite = IcebergThreadPool.usedBy(change.newOverwrite())
+                .validateFromSnapshot(snapshot)
+                .validateNoConflictingDeletes();
         removed.forEach(overwrite::deleteFile);
         added.forEach(overwrite::addFile);
         overwrite

@@ -125,7 +125,8 @@ final class IcebergSmallFileMerger {
 
     private void forEachSmallFile(Consumer<DataFile> action) throws IOException {
         int spec = table.spec().specId();
-        try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
+        try (CloseableIterable<FileScanTask> tasks =
+                table.newScan().planWith(IcebergThreadPool.THREADS).planFiles()) {
             for (FileScanTask task : tasks) {
                 DataFile file = task.file();
                 if (file.fileSizeInBytes() < IcebergFileMergePolicy.SMALL_BYTES
@@ -171,7 +172,7 @@ final class IcebergSmallFileMerger {
         IcebergCommittedOffsets position = lake.position();
         lake.files().cancelDeletions();
         Transaction change = table.newTransaction();
-        RewriteFiles rewrite = change.newRewrite().validateFromSnapshot(snapshot);
+        RewriteFiles rewrite = IcebergThreadPool.usedBy(change.newRewrite()).validateFromSnapshot(snapshot);
         replaced.forEach(rewrite::deleteFile);
         written.forEach(rewrite::addFile);
         rewrite.set(IcebergTable.POSITION, position.encoded())

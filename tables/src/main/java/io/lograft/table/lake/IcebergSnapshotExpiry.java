@@ -56,6 +56,7 @@ final class IcebergSnapshotExpiry {
     static void run(IcebergTable lake, Instant now, int namesMax) throws IOException {
         Table table = lake.iceberg();
         ExpireSnapshots expiry = table.expireSnapshots()
+                .planWith(IcebergThreadPool.THREADS)
                 .expireOlderThan(keptFromMs(table, now))
                 .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE);
         List<Snapshot> expired = expiry.apply();

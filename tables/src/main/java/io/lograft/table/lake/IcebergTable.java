@@ -72,6 +72,7 @@ public final class IcebergTable {
 
     /** An empty table that no worker has written yet begins with the topic {@code origin}. */
     IcebergTable(Table table, IcebergFileIo files, TableSourceTopicId origin) {
+        IcebergThreadPool.initialize();
         this.table = table;
         this.files = files;
         this.id = table.uuid();
@@ -234,7 +235,7 @@ public final class IcebergTable {
         files.cancelDeletions();
         try {
             Transaction both = table.newTransaction();
-            AppendFiles append = both.newAppend();
+            AppendFiles append = IcebergThreadPool.usedBy(both.newAppend());
             written.forEach(append::appendFile);
             // Iceberg retries an append on top of any other commit, and asks this again each time.
             append.set(POSITION, commit.to().encoded())
