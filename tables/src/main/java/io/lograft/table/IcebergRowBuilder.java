@@ -7,6 +7,7 @@ import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.column.TableColumns;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
+import io.lograft.table.column.UnpairedSurrogates;
 import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
@@ -70,6 +71,8 @@ final class IcebergRowBuilder {
     private TableColumns columns;
     private GenericRecord emptyRow;
     private GenericRecord emptyHeader;
+    private IcebergPartitionValueChecker partitionValues;
+    private int checkedSpecId;
 
     IcebergRowBuilder(IcebergTable table, TableRecordDecoder decoder, ColumnListener listener) {
         this.table = table;
@@ -88,12 +91,18 @@ final class IcebergRowBuilder {
         }
         decoder.useColumns(columns);
         List.of(keys, values, messageTypes).forEach(part -> part.mappings.clear());
+        usePartitioning();
         emptyRow = GenericRecord.create(columns.schema());
         emptyHeader = GenericRecord.create(columns.schema()
                 .findType(IcebergMetadataColumns.HEADERS)
                 .asListType()
                 .elementType()
                 .asStructType());
+    }
+
+    private void usePartitioning() {
+        checkedSpecId = table.spec().specId();
+        partitionValues = new IcebergPartitionValueChecker(table.spec(), columns.schema());
     }
 
     /**
@@ -164,10 +173,14 @@ final class IcebergRowBuilder {
             case null -> {}
         }
         GenericRecord row = filled(fillings, errors);
+        if (table.spec().specId() != checkedSpecId) {
+            usePartitioning();
+        }
+        partitionValues.clearMisfits(row, errors);
         setMetadata(row, record);
         row.setField(IcebergMetadataColumns.SCHEMA_ID, value == null ? null : value.schemaId());
         if (!errors.isEmpty()) {
-            row.setField(IcebergMetadataColumns.ERROR, String.join("; ", errors));
+            row.setField(IcebergMetadataColumns.ERROR, UnpairedSurrogates.replaced(String.join("; ", errors)));
             row.setField(IcebergMetadataColumns.RAW, wrapped(record.value()));
         }
         return row;

@@ -5,8 +5,10 @@ import static org.apache.iceberg.types.Types.NestedField.required;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.cli.table.TablePartitionField;
 import io.lograft.table.lake.IcebergTableLayout;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,51 @@ class IcebergPartitioningTest {
         rig.avroFields("{'name':'n','type':'long'}").value("{'n':1}").value("{'n':5000000000}");
 
         assertThat(files()).containsExactly("n=1 2", "n=5000000000 1");
+    }
+
+    @Test
+    void halfASurrogatePairAffectsOnlyItsField() throws Exception {
+        partitionBy("name");
+        String json = "{'name':'zoe \\ud83d','whole':'\\ud83d\\ude00','list':['\\ude00'],'more':'\\ud83d'}";
+        rig.schema(
+                        SchemaFormat.JSON,
+                        "{'type':'object','properties':{'name':{'type':'string'},'whole':{'type':'string'},"
+                                + "'list':{'type':'array','items':{'type':'string'}}}}")
+                .payload(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+
+        assertThat(rig.rows())
+                .singleElement()
+                .asString()
+                .contains("surrogate pair, in field 'name'", "surrogate pair, in field 'list'", "_raw=")
+                .contains("name=zoe � ", "whole=😀 ", "list=[�]", "_other={'more':'\\uD83D'}");
+    }
+
+    @Test
+    void halfASurrogatePairInTheNameOfAFieldIsEscaped() throws Exception {
+        rig.plain("{'schema':{'type':'struct','optional':false,'fields':[{'field':'a\\ud83d','type':'int32','optional':true}]},'payload':{}}");
+        rig.commit();
+
+        assertThat(rig.columns()).startsWith("a_xD83D ");
+    }
+
+    @Test
+    void aValueWithoutAPartitionValueIsNull() throws Exception {
+        partitionBy("truncate(1000, c), truncate(10, in.i), truncate(10, l), hour(at)");
+        rig.avroFields("{'name':'c','type':{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}},"
+                        + "{'name':'in','type':{'type':'record','name':'I','fields':[{'name':'i','type':'int'}]}},"
+                        + "{'name':'l','type':'long'},"
+                        + "{'name':'at','type':{'type':'long','logicalType':'timestamp-micros'}}")
+                .value("{'c':-99.99,'in':{'i':-1},'l':-1,'at':0}")
+                .value("{'c':0.01,'in':{'i':-2147483648},'l':-9223372036854775808,'at':8000000000000000000}");
+
+        assertThat(rig.rows())
+                .satisfiesExactlyInAnyOrder(
+                        row -> assertThat(row)
+                                .contains("-99.99 has no partition value, in field 'c'", "_raw=", "in=(i=-1) l=-1 at=")
+                                .doesNotContain(" c="),
+                        row -> assertThat(row)
+                                .contains("field 'in.i'", "field 'l'", "field 'at'")
+                                .endsWith(" c=0.01 in=())"));
     }
 
     @Test

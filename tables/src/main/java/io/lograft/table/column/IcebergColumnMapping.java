@@ -176,7 +176,8 @@ public final class IcebergColumnMapping {
                 Type type = old != null && IcebergTypePromotion.includes(old.asPrimitiveType(), scalar.type())
                         ? old
                         : scalar.type();
-                yield new Column(type, IcebergTypePromotion.conversion(type, scalar.type()));
+                Column column = new Column(type, IcebergTypePromotion.conversion(type, scalar.type()));
+                yield type.typeId() == Type.TypeID.STRING ? withValidText(column, path) : column;
             }
             case TableValueType.Declared declared -> {
                 boolean isPlain = old != null && !TableColumnResolver.holds(old, declared.type());
@@ -185,12 +186,18 @@ public final class IcebergColumnMapping {
                 UnaryOperator<Object> second = guarded(inner, path);
                 yield new Column(inner.type(), value -> second.apply(first.apply(value)));
             }
-            case TableValueType.AsJson json -> new Column(TableValueType.STRING.type(), UnaryOperator.identity());
+            case TableValueType.AsJson json ->
+                new Column(TableValueType.STRING.type(), text -> UnpairedSurrogates.escaped((String) text, "\\u"));
             case TableValueType.Struct struct ->
                 struct(fields(id, old == null ? Types.StructType.of() : old.asStructType(), struct, path + "."));
             case TableValueType.ListOf list -> list(old == null ? null : old.asListType(), list, path);
             case TableValueType.MapOf map -> map(old == null ? null : old.asMapType(), map, path);
         };
+    }
+
+    private Column withValidText(Column column, String path) {
+        UnaryOperator<Object> conversion = guarded(column, path);
+        return new Column(column.type(), value -> conversion.apply(UnpairedSurrogates.checked(value)));
     }
 
     private Column struct(Fields fields) {

@@ -190,7 +190,7 @@ final class TableColumnResolver {
 
     /** A dot separates the names of nested columns. This is Iceberg's own escape for it. */
     static String escaped(String fieldName) {
-        return fieldName.isEmpty() ? "_" : fieldName.replace(".", "_x2E");
+        return fieldName.isEmpty() ? "_" : UnpairedSurrogates.escaped(fieldName.replace(".", "_x2E"), "_x");
     }
 
     /** Returns the name in Parquet files, where {@code 1st} becomes {@code _1st}. */
