@@ -19,22 +19,26 @@ import java.util.Optional;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.Record;
+import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.ByteBuffers;
 
 /**
  * Decodes the rows of an Iceberg table that have an error again, for {@code --decode-again}. A row is replaced if its
- * value can be decoded now, and its error is gone or has changed.
+ * value can be decoded now, and its error is gone or has changed. With {@code --value}, a row stays if it would lose
+ * a field, because that option can decode values that have a schema too.
  */
 final class IcebergErrorRowRepair implements IcebergErrorRowReplacer.Repair {
     private static final long BUFFER_BYTES_MAX = 16 << 20;
 
     private final IcebergRowWriter writer;
     private final IcebergTableLayout layout;
+    private final boolean keepsFields;
     private final List<DataFile> files = new ArrayList<>();
     private IcebergCommitRecordBuffer buffer = new IcebergCommitRecordBuffer();
     private long earlierErrorRows;
 
-    private IcebergErrorRowRepair(IcebergRowWriter writer, IcebergTableLayout layout) {
+    private IcebergErrorRowRepair(IcebergRowWriter writer, IcebergTableLayout layout, boolean keepsFields) {
+        this.keepsFields = keepsFields;
         this.writer = writer;
         this.layout = layout;
     }
@@ -47,8 +51,8 @@ final class IcebergErrorRowRepair implements IcebergErrorRowReplacer.Repair {
             Semaphore writers,
             BooleanSupplier isStopping)
             throws IOException, InterruptedException {
-        IcebergErrorRowRepair repair =
-                new IcebergErrorRowRepair(new IcebergRowWriter(table, decoder, clock.instant()), layout);
+        IcebergErrorRowRepair repair = new IcebergErrorRowRepair(
+                new IcebergRowWriter(table, decoder, clock.instant()), layout, decoder.ignoresSchemaIds());
         return new IcebergErrorRowReplacer(table, repair, clock, writers).run(isStopping);
     }
 
@@ -62,6 +66,7 @@ final class IcebergErrorRowRepair implements IcebergErrorRowReplacer.Repair {
         IcebergCommitRecordBuffer.Entry record = recordOf(row);
         Optional<GenericRecord> again = writer.rows().decodedRowOf(record);
         if (again.isEmpty()
+                || (keepsFields && losesField(row, again.get()))
                 || row.getField(IcebergMetadataColumns.ERROR)
                         .equals(again.get().getField(IcebergMetadataColumns.ERROR))) {
             return false;
@@ -72,6 +77,14 @@ final class IcebergErrorRowRepair implements IcebergErrorRowReplacer.Repair {
             flush();
         }
         return true;
+    }
+
+    private static boolean losesField(Record before, Record after) {
+        return before.struct().fields().stream()
+                .map(Types.NestedField::name)
+                .filter(name -> IcebergMetadataColumns.SCHEMA.findField(name) == null
+                        && !name.equals(IcebergMetadataColumns.KEY_VALUE))
+                .anyMatch(name -> before.getField(name) != null && after.getField(name) == null);
     }
 
     private void flush() throws IOException {

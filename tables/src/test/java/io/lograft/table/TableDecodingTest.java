@@ -229,6 +229,20 @@ class TableDecodingTest {
                 .containsExactly("(id=1)", "(name=x)", "(_error");
     }
 
+    @Test
+    void decodingAgainAsBytesKeepsTheFieldsOfAPartlyDecodedRow() throws Exception {
+        rig.schema(JSON, "{'type':'object','properties':{'a':{'type':'integer'},'b':{'type':'integer'}}}")
+                .payload("{\"a\":1,\"b\":true}".getBytes(UTF_8))
+                .raw(new byte[] {0, 0, 0, 0, 9, 7})
+                .commit();
+        rig.valueFormat = ValueFormat.BYTES;
+
+        assertThat(decodeAgain()).isOne();
+        assertThat(rig.rows())
+                .map(row -> row.replaceAll("_error=.* ", ""))
+                .containsExactlyInAnyOrder("(a=1)", "(value=000000000907)");
+    }
+
     private long decodeAgain() throws Exception {
         return decodeAgain(rig.lake.load(), () -> false);
     }

@@ -83,6 +83,11 @@ public final class TableRecordDecoder {
         return acceptsUndecoded;
     }
 
+    /** Returns true if {@code --value} names the format of all values. */
+    public boolean ignoresSchemaIds() {
+        return options.value() != IcebergDecodingParameters.ValueFormat.AUTO;
+    }
+
     /** Notes that the topic has a value that can be decoded, so that the others are no reason to wait. */
     public void acceptUndecoded() {
         acceptsUndecoded = true;

@@ -14,13 +14,11 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.OverwriteFiles;
-import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.types.Types;
 
 /**
  * Replaces rows of an Iceberg table that have an error. Each commit swaps some files for copies without those rows, and
@@ -32,7 +30,7 @@ public final class IcebergErrorRowReplacer {
 
     /** Writes the new rows. */
     public interface Repair {
-        /** Returns true if it will write another row for this one, which has only the columns of every table. */
+        /** Returns true if it will write another row for this one. */
         boolean replaces(Record row) throws IOException;
 
         /** Writes and returns the new rows since the last call. */
@@ -118,13 +116,9 @@ public final class IcebergErrorRowReplacer {
     }
 
     private int replaceIn(DataFile file) throws IOException {
-        Schema columns = table.schema()
-                .select(IcebergMetadataColumns.SCHEMA.columns().stream()
-                        .map(Types.NestedField::name)
-                        .toList());
         BitSet replaced = new BitSet();
         int position = 0;
-        try (CloseableIterable<Record> rows = IcebergRowCopier.rowsOf(table, file, columns)) {
+        try (CloseableIterable<Record> rows = IcebergRowCopier.rowsOf(table, file, table.schema())) {
             for (Record row : rows) {
                 replaced.set(position++, row.getField(IcebergMetadataColumns.ERROR) != null && repair.replaces(row));
             }
