@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.table.column.UnusableTableOptionException;
 import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
@@ -170,7 +171,8 @@ final class IcebergTableWriterTask implements Runnable {
             LOG.debug("a round of topic {} has failed", topic, failed);
             boolean isStarting = setup.start().roundFailed(topic, failed);
             startFailureCount += isStarting ? 1 : 0;
-            backOff(State.WAITING, TableFailureFormatter.of(failed));
+            boolean isFinal = job.isUntilEnd() && failed instanceof UnusableTableOptionException;
+            backOff(isFinal ? State.STOPPED : State.WAITING, TableFailureFormatter.of(failed));
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.cli.table.TablePartitionField;
+import io.lograft.table.column.UnusableTableOptionException;
 import io.lograft.table.lake.IcebergTableLayout;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -134,6 +135,14 @@ class IcebergPartitioningTest {
                         row -> assertThat(row)
                                 .contains("field 'in.i'", "field 'l'", "field 'at'")
                                 .endsWith(" c=0.01 in=())"));
+    }
+
+    @Test
+    void anImpossiblePartitioningIsAMistakeOfTheOptions() throws Exception {
+        partitionBy("day(region)");
+        rig.avroFields(REGION).value("{'region':'eu'}");
+
+        assertThatThrownBy(rig::commit).isInstanceOf(UnusableTableOptionException.class);
     }
 
     @Test

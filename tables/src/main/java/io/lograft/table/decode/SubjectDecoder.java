@@ -9,6 +9,7 @@ import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.avro.AvroSchema;
+import io.lograft.table.column.UnusableTableOptionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class SubjectDecoder {
             Supplier<IcebergStructLimiter> budgets)
             throws IOException {
         ParsedSchema named = (chosen.isPresent() ? registry.version(subject, chosen.get()) : registry.newest(subject))
-                .orElseThrow(() -> new IOException("the registry has no "
+                .orElseThrow(() -> new UnusableTableOptionException("the registry has no "
                         + chosen.map(number -> "version " + number + " of the ").orElse("") + "subject '" + subject
                         + "', which --subject names"));
         usual = PayloadTableRowReader.of(named, budgets);

@@ -2,6 +2,7 @@ package io.lograft.table.lake;
 
 import io.lograft.cli.table.TablePartitionField;
 import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.column.UnusableTableOptionException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.UpdatePartitionSpec;
 import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.transforms.Transforms;
 import org.apache.iceberg.types.Types;
@@ -100,11 +102,17 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
                 hasRemoved = true;
             }
         }
-        for (TablePartitionField field : lacking) {
-            update.addField(Expressions.transform(field.column(), Transforms.fromString(field.transform())));
+        if (!hasRemoved && lacking.isEmpty()) {
+            return;
         }
-        if (hasRemoved || !lacking.isEmpty()) {
-            update.commit();
+        try {
+            for (TablePartitionField field : lacking) {
+                update.addField(Expressions.transform(field.column(), Transforms.fromString(field.transform())));
+            }
+            var unused = update.apply();
+        } catch (ValidationException | IllegalArgumentException impossible) {
+            throw new UnusableTableOptionException("--partition-by does not fit the table", impossible);
         }
+        update.commit();
     }
 }
