@@ -1,26 +1,26 @@
 package io.lograft.client;
 
-import java.util.Optional;
-import java.util.HashMap;
-import io.lograft.record.Murmur2;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.concurrent.locks.LockSupport;
-import io.lograft.record.Compression;
-import io.lograft.client.RestoreAdmin.RefusedRecord;
 import io.lograft.client.RestoreAdmin.CopiedRecords;
+import io.lograft.client.RestoreAdmin.RefusedRecord;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import io.lograft.record.Compression;
+import io.lograft.record.Murmur2;
 import io.lograft.record.RecordHeader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Appends the committed records of a replaced topic to the restored topic that has taken its name. For one thread.

@@ -1,25 +1,25 @@
 package io.lograft.client;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.lograft.model.ErrorCode;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.IntStream;
-import java.util.Set;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.RestoreAdmin.CopiedRecords;
 import io.lograft.client.fake.FakeCluster;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class ReplacedRecordCopierTest {
@@ -127,8 +127,10 @@ final class ReplacedRecordCopierTest {
         try (Lograft repeating = Lograft.connect(fake.bootstrap())) {
             assertThat(copy(repeating)).isEqualTo(new CopiedRecords(30, 0, List.of()));
         }
-        assertThat(IntStream.range(0, 7).map(number -> fake.records(new TopicPartition("orders", number))
-                        .size()).sum())
+        assertThat(IntStream.range(0, 7)
+                        .map(number -> fake.records(new TopicPartition("orders", number))
+                                .size())
+                        .sum())
                 .isEqualTo(30);
     }
 

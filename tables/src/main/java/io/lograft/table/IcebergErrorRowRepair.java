@@ -1,7 +1,5 @@
 package io.lograft.table;
 
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.Semaphore;
 import io.lograft.record.RecordHeader;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.decode.TableRecordDecoder;
@@ -16,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.Record;

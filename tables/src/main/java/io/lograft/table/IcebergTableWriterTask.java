@@ -1,17 +1,17 @@
 package io.lograft.table;
 
-import io.lograft.table.column.UnusableTableOptionException;
-import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
+import io.lograft.table.column.UnusableTableOptionException;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
+import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.table.commit.TableSourceTopicState;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
@@ -448,7 +448,8 @@ final class IcebergTableWriterTask implements Runnable {
         } finally {
             lease.get().release();
         }
-        maintenanceDueNs = System.nanoTime() + (isBehind ? 0 : job.maintenanceInterval().toNanos());
+        maintenanceDueNs =
+                System.nanoTime() + (isBehind ? 0 : job.maintenanceInterval().toNanos());
         reportBlockedReason(topicState);
     }
 

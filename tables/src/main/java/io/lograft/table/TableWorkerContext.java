@@ -1,6 +1,5 @@
 package io.lograft.table;
 
-import java.util.Comparator;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

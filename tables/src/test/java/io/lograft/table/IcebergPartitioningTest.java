@@ -111,7 +111,8 @@ class IcebergPartitioningTest {
 
     @Test
     void halfASurrogatePairInTheNameOfAFieldIsEscaped() throws Exception {
-        rig.plain("{'schema':{'type':'struct','optional':false,'fields':[{'field':'a\\ud83d','type':'int32','optional':true}]},'payload':{}}");
+        rig.plain(
+                "{'schema':{'type':'struct','optional':false,'fields':[{'field':'a\\ud83d','type':'int32','optional':true}]},'payload':{}}");
         rig.commit();
 
         assertThat(rig.columns()).startsWith("a_xD83D ");

@@ -1,9 +1,5 @@
 package io.lograft.table;
 
-import io.lograft.table.lake.IcebergTable;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.Semaphore;
-import java.util.ArrayList;
 import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
 import static io.lograft.broker.schema.format.SchemaFormat.JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,11 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
 import io.lograft.record.RecordHeader;
+import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.TestLake;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.iceberg.data.Record;
 import org.junit.jupiter.api.Test;

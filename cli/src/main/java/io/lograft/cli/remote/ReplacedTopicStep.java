@@ -1,6 +1,5 @@
 package io.lograft.cli.remote;
 
-import java.util.stream.Collectors;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.Lograft;
@@ -11,6 +10,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The last step of {@code topic restore}, which copies the records of the topic that had taken the name. */
 record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicReport report) {

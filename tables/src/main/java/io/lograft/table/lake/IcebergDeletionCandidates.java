@@ -1,11 +1,11 @@
 package io.lograft.table.lake;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.iceberg.ManifestFile;

@@ -1,15 +1,15 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.TableColumns;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.Semaphore;
 import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.column.TableColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileScanTask;

@@ -1,13 +1,13 @@
 package io.lograft.table.lake;
 
-import java.util.stream.LongStream;
-import java.util.stream.IntStream;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Chooses which small data files of an Iceberg table are merged, among the files of one partition. Pure.

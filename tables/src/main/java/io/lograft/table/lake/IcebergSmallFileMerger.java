@@ -1,11 +1,8 @@
 package io.lograft.table.lake;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.Consumer;
-import java.util.zip.CRC32C;
-import java.util.stream.IntStream;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -14,6 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;

@@ -147,7 +147,9 @@ class IcebergTableGrowthTest {
     /** Iceberg gives snapshots the real time, while the names of files have the test's time. */
     private void upkeep() throws Exception {
         IcebergTable table = catalog.load(TestLake.ORIGIN);
-        new IcebergSmallFileMerger(table, InstantSource.fixed(now), new Semaphore(1), IcebergSmallFileMerger.CANDIDATES_MAX).run();
+        new IcebergSmallFileMerger(
+                        table, InstantSource.fixed(now), new Semaphore(1), IcebergSmallFileMerger.CANDIDATES_MAX)
+                .run();
         IcebergSnapshotExpiry.run(table, Instant.now());
         new IcebergOrphanFileCleaner(table).run(now);
     }

@@ -1,8 +1,5 @@
 package io.lograft.table.lake;
 
-import org.apache.iceberg.DeleteFiles;
-import java.util.stream.IntStream;
-import java.util.Set;
 import static io.lograft.table.lake.TestLake.NOW;
 import static io.lograft.table.lake.TestLake.appendUpTo;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,11 +11,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.DeleteFiles;
 import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.Schema;

@@ -1,13 +1,12 @@
 package io.lograft.table.lake;
 
-import java.io.UncheckedIOException;
-import java.util.function.Predicate;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.PartitionData;

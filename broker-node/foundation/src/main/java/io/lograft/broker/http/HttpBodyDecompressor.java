@@ -1,6 +1,5 @@
 package io.lograft.broker.http;
 
-import java.util.zip.ZipException;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.LimitRejectionCounter;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.zip.InflaterInputStream;
+import java.util.zip.ZipException;
 
 /**
  * Undoes the {@code Content-Encoding} of one request. The size limit of bodies applies to the result, so decompression

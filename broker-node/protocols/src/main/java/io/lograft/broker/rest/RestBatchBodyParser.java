@@ -1,19 +1,19 @@
 package io.lograft.broker.rest;
 
-import java.util.List;
-import java.util.ArrayList;
-import io.lograft.model.Failure;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 
 /**
  * Parses the body of a REST produce request, <code>{"records": […]}</code>. The format is that of Confluent's REST

@@ -1,6 +1,5 @@
 package io.lograft.broker.rest;
 
-import java.util.Locale;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.HttpFailures;
@@ -11,6 +10,7 @@ import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;

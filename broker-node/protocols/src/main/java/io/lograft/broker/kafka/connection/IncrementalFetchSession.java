@@ -121,7 +121,9 @@ public final class IncrementalFetchSession {
         }
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(partition -> forget(new FetchSessionPartition.Key(topic.topic(), topic.topicId(), partition)));
+            topic.partitions()
+                    .forEach(partition ->
+                            forget(new FetchSessionPartition.Key(topic.topic(), topic.topicId(), partition)));
         }
         add(request.topics());
         if (cachedPartitions.size() > partitionsMax || hasOverlongName(request)) {
@@ -146,7 +148,8 @@ public final class IncrementalFetchSession {
     private void add(List<FetchTopic> topics) {
         for (FetchTopic topic : topics) {
             for (FetchPartition requested : topic.partitions()) {
-                FetchSessionPartition.Key key = new FetchSessionPartition.Key(topic.topic(), topic.topicId(), requested.partition());
+                FetchSessionPartition.Key key =
+                        new FetchSessionPartition.Key(topic.topic(), topic.topicId(), requested.partition());
                 FetchSessionPartition partition = isIncremental ? cachedPartitions.get(key) : null;
                 if (partition == null) {
                     partition = new FetchSessionPartition(this, key);
@@ -293,7 +296,8 @@ public final class IncrementalFetchSession {
             FetchableTopicResponse topic = topics.next();
             topic.partitions()
                     .removeIf(result -> !includeAndRecord(
-                            new FetchSessionPartition.Key(topic.topic(), topic.topicId(), result.partitionIndex()), result));
+                            new FetchSessionPartition.Key(topic.topic(), topic.topicId(), result.partitionIndex()),
+                            result));
             if (topic.partitions().isEmpty()) {
                 topics.remove();
             }

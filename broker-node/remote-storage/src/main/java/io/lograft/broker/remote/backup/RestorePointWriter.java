@@ -1,6 +1,5 @@
 package io.lograft.broker.remote.backup;
 
-import io.lograft.model.FutureErrors;
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
@@ -19,6 +18,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.io.UncheckedIOException;

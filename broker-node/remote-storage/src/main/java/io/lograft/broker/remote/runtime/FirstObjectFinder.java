@@ -1,9 +1,9 @@
 package io.lograft.broker.remote.runtime;
 
-import io.lograft.broker.remote.format.RemoteObjectDownloader;
-import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.RemoteLogEffect.FindFirstObject;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;

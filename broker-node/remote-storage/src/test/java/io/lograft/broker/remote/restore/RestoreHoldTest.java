@@ -1,8 +1,5 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.metadata.command.RemoteExtent;
-import io.lograft.broker.remote.format.RemoteManifestCodec;
-import io.lograft.broker.remote.format.RemoteManifest;
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -18,6 +15,8 @@ import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
@@ -28,6 +27,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -352,7 +352,10 @@ final class RestoreHoldTest {
     void theStartGoesNoFurtherThanThatOfTheOriginal() {
         String original = restoreWithUnreadRecords(100);
         long first = deleteBelow(original, 25);
-        broker().store.objects.keySet().removeIf(key -> key.startsWith(original) && key.endsWith(RemoteObjectKeys.OBJECT));
+        broker().store
+                .objects
+                .keySet()
+                .removeIf(key -> key.startsWith(original) && key.endsWith(RemoteObjectKeys.OBJECT));
 
         readRepeatedly();
 
