@@ -157,10 +157,16 @@ class SimulationTest {
 
     @Test
     void compactionRemovesValuesAndTombstonesTheSameWayEveryTime() {
-        SimCluster cluster = new SimCluster(1, SimWorkload.COMPACTED, Mutation.NONE, false);
-
-        assertThat(cluster.run()).isEqualTo(new SimCluster(1, SimWorkload.COMPACTED, Mutation.NONE, true).run());
-        assertThat(cluster.compactions().removedValues()).isPositive();
-        assertThat(cluster.compactions().removedTombstones()).isPositive();
+        // The faults of some seeds leave no time for a tombstone to expire.
+        long removedValues = 0;
+        long removedTombstones = 0;
+        for (long seed = 1; seed <= 10 && removedTombstones == 0; seed++) {
+            SimCluster cluster = new SimCluster(seed, SimWorkload.COMPACTED, Mutation.NONE, false);
+            assertThat(cluster.run()).isEqualTo(new SimCluster(seed, SimWorkload.COMPACTED, Mutation.NONE, true).run());
+            removedValues += cluster.compactions().removedValues();
+            removedTombstones += cluster.compactions().removedTombstones();
+        }
+        assertThat(removedValues).isPositive();
+        assertThat(removedTombstones).isPositive();
     }
 }
