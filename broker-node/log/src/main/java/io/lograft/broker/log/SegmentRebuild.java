@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.damage.GiveUpPlanner;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.damage.DamagedRange;
@@ -91,6 +92,9 @@ public final class SegmentRebuild {
                 .range();
         RepairBatchPolicy.Choice choice = new RepairBatchPolicy(view.epochs(), checked).choose(range, offset, copy);
         if (choice instanceof RepairBatchPolicy.Usable usable) {
+            if (checked.isPresent() && lacksNeededAbortMarker(offset, usable, copy)) {
+                return new RepairBatchPolicy.CompactedDifferently(usable.nextOffset());
+            }
             for (ByteBuffer batch : usable.batches()) {
                 BatchHeader header = BatchHeader.read(batch, 0);
                 copyBelow(header.baseOffset());
@@ -102,6 +106,27 @@ public final class SegmentRebuild {
             filled.add(new DamagedRange(offset, usable.nextOffset()));
         }
         return choice;
+    }
+
+    /**
+     * Returns true if the copy has no marker for an aborted transaction whose records this log still has. A leader whose
+     * cleaner had removed those records writes none when it gives up the range. Here they would then count as committed.
+     */
+    private boolean lacksNeededAbortMarker(long offset, RepairBatchPolicy.Usable usable, RepairBatches copy) {
+        long cleanedThere = copy.compaction()
+                .filter(source -> !source.equals(GiveUpPlanner.COMPACTION))
+                .map(CompactionCheckpoint::cleanedTo)
+                .orElse(0L);
+        Set<Long> abortedThere = usable.batches().stream()
+                .flatMap(batch -> TransactionMarker.read(batch, 0).stream())
+                .filter(marker -> marker.outcome() == TransactionMarker.Outcome.ABORT)
+                .map(TransactionMarker::producerId)
+                .collect(Collectors.toSet());
+        return view.aborted(offset, usable.nextOffset()).stream()
+                .filter(aborted -> aborted.firstOffset() < Math.min(offset, cleanedThere))
+                .filter(aborted -> aborted.markerOffset() >= Math.max(offset, compaction.cleanedTo())
+                        && aborted.markerOffset() < usable.nextOffset())
+                .anyMatch(aborted -> !abortedThere.contains(aborted.producerId()));
     }
 
     private void noteFilled(BatchHeader header, ByteBuffer batch, RepairBatches copy) {

@@ -27,6 +27,9 @@ import java.util.TreeMap;
  * its producers. So every replica that copies them computes the same outcomes for the records outside the range.
  */
 public final class GiveUpPlanner {
+    /** The compaction that a plan's batches claim. They have no records, so they can be combined with any log. */
+    public static final CompactionCheckpoint COMPACTION = new CompactionCheckpoint(Long.MAX_VALUE, 0);
+
     /**
      * What the log knows about the batches around a range.
      *
@@ -191,6 +194,6 @@ public final class GiveUpPlanner {
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(all::put);
         return new RepairBatches(
-                all.flip(), range.endOffset(), Optional.of(new CompactionCheckpoint(Long.MAX_VALUE, 0)));
+                all.flip(), range.endOffset(), Optional.of(COMPACTION));
     }
 }
