@@ -1,5 +1,6 @@
 package io.lograft.cli.kafka;
 
+import java.util.Locale;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import java.util.ArrayList;
@@ -103,7 +104,7 @@ final class MetadataQuorumTool {
                         .orElseThrow())
                 .mapToObj(width -> "%-" + width + "s\t")
                 .collect(Collectors.joining("", "", "\n"));
-        return rows.stream().map(row -> format.formatted(row.toArray())).collect(Collectors.joining());
+        return rows.stream().map(row -> String.format(Locale.ROOT, format, row.toArray())).collect(Collectors.joining());
     }
 
     private static String text(OptionalLong timestampMs, LongFunction<String> time) {

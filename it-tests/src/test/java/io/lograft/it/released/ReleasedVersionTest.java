@@ -1,5 +1,6 @@
 package io.lograft.it.released;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
@@ -98,6 +99,9 @@ class ReleasedVersionTest {
             checkWithScript(release);
         }
 
+        if (release.hasBucket()) {
+            plantLeftoverKey();
+        }
         Map<String, Map<String, String>> replies =
                 BrokerReplies.commands(release, broker.address(1), ClusterProcesses.logDirectory(directory, 1));
         Set<String> metrics = BrokerReplies.metrics("127.0.0.1:" + (broker.grpcPort(1) + 2));
@@ -252,6 +256,16 @@ class ReleasedVersionTest {
             settings.add("remote.storage.url=" + bucketUrl());
         }
         return settings.toArray(String[]::new);
+    }
+
+    /** The leaders may have deleted the release's own leftovers by now, but they keep the keys of unknown topics. */
+    private void plantLeftoverKey() throws IOException {
+        try (Stream<Path> clusters = Files.list(ClusterProcesses.home(directory, 1).resolve("bucket"))) {
+            Path cluster = clusters.filter(Files::isDirectory).findFirst().orElseThrow();
+            Path folder = cluster.resolve("7".repeat(32)).resolve("0");
+            Files.createDirectories(folder);
+            Files.writeString(folder.resolve("00000000000000000000-0000000000-7777777777777777.log"), "left over");
+        }
     }
 
     private String bucketUrl() {
