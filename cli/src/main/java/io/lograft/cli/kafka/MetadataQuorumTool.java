@@ -1,11 +1,11 @@
 package io.lograft.cli.kafka;
 
-import java.util.Locale;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -104,7 +104,9 @@ final class MetadataQuorumTool {
                         .orElseThrow())
                 .mapToObj(width -> "%-" + width + "s\t")
                 .collect(Collectors.joining("", "", "\n"));
-        return rows.stream().map(row -> String.format(Locale.ROOT, format, row.toArray())).collect(Collectors.joining());
+        return rows.stream()
+                .map(row -> String.format(Locale.ROOT, format, row.toArray()))
+                .collect(Collectors.joining());
     }
 
     private static String text(OptionalLong timestampMs, LongFunction<String> time) {

@@ -1,6 +1,5 @@
 package io.lograft.it.released;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
@@ -31,6 +30,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -260,7 +260,8 @@ class ReleasedVersionTest {
 
     /** The leaders may have deleted the release's own leftovers by now, but they keep the keys of unknown topics. */
     private void plantLeftoverKey() throws IOException {
-        try (Stream<Path> clusters = Files.list(ClusterProcesses.home(directory, 1).resolve("bucket"))) {
+        try (Stream<Path> clusters =
+                Files.list(ClusterProcesses.home(directory, 1).resolve("bucket"))) {
             Path cluster = clusters.filter(Files::isDirectory).findFirst().orElseThrow();
             Path folder = cluster.resolve("7".repeat(32)).resolve("0");
             Files.createDirectories(folder);

@@ -1,9 +1,9 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.damage.GiveUpPlanner;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.GiveUpPlanner;
 import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.damage.RepairBatchPolicy;
 import io.lograft.broker.log.damage.RepairBatches;

@@ -193,7 +193,6 @@ public final class GiveUpPlanner {
         ByteBuffer all = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(all::put);
-        return new RepairBatches(
-                all.flip(), range.endOffset(), Optional.of(COMPACTION));
+        return new RepairBatches(all.flip(), range.endOffset(), Optional.of(COMPACTION));
     }
 }
