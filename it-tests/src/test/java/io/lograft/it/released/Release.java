@@ -78,8 +78,19 @@ public record Release(Path directory) {
     /** The class path of this version: its own jars, with today's versions of the libraries. */
     public String classPath() {
         Stream<String> libraries = Stream.of(ClusterProcesses.todaysClassPath().split(File.pathSeparator))
-                .filter(entry -> !isOurs(entry));
+                .filter(entry -> !isOurs(entry))
+                .map(Release::asReleased);
         return Stream.concat(jars(), libraries).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** The releases were built with Kafka 4.3's library, which the build copies for them. */
+    private static String asReleased(String library) {
+        boolean isKafka = Path.of(library).getFileName().toString().startsWith("kafka-clients-");
+        return isKafka
+                ? Path.of("target/released-libraries/kafka-clients.jar")
+                        .toAbsolutePath()
+                        .toString()
+                : library;
     }
 
     private Stream<String> jars() {
