@@ -126,6 +126,11 @@ enum CombinedMistake {
         return this == RESTORED_INPUT_EXPIRES_UNREAD;
     }
 
+    /** Returns true if the mistake shows only when results stay on the brokers for longer than a restore point takes. */
+    boolean needsLaggingResults() {
+        return this == POINT_AWAITS_NO_RESULTS;
+    }
+
     boolean holdsRecordsOf(String topic, CombinedTopics.Input input) {
         return this != PURGED_INPUT_NOT_HELD || !input.isPurged() || !topic.equals(input.topic);
     }

@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 final class CombinedRun {
     private static final int CLUSTERS_MAX = 3;
     private static final long REST_LIMIT_MS = 120_000;
+    /** No partition fills such an object within its upload interval, so only that interval and restore points start uploads. */
+    private static final int UNFILLED_OBJECT_BYTES = 1 << 20;
 
     private final SimWorld world;
     private final CombinedMistake mistake;
@@ -42,7 +44,7 @@ final class CombinedRun {
         // Objects and pages are small, so that a run has many.
         this.remoteSettings = new RemoteLogScheduler.Settings(
                 new RemoteLogLimits(
-                        world.between(1_500, 6_000),
+                        mistake.needsLaggingResults() ? UNFILLED_OBJECT_BYTES : world.between(1_500, 6_000),
                         world.between(2, 6),
                         world.between(200, 3_000),
                         world.between(3_000, 10_000)),
@@ -89,6 +91,11 @@ final class CombinedRun {
     }
 
     private ClusterLoss loseAndRestore() {
+        // Few restore points get finished during faults, so some clusters have time for one before they are lost.
+        if (world.chance(0.5)) {
+            cluster.mend();
+            world.runUntil(world.nowMs() + world.between(3_000, 8_000));
+        }
         ClusterLoss loss = new ClusterLoss(cluster);
 
         cluster = new CombinedCluster(this, cluster.number() + 1);

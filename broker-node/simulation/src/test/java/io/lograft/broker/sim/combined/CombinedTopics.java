@@ -110,7 +110,7 @@ final class CombinedTopics {
                 "segment.bytes", "1024",
                 "retention.ms", "-1",
                 "retention.bytes", "-1"));
-        if (name.equals(RESULTS) && world.chance(0.5)) {
+        if (name.equals(RESULTS) && (mistake.needsLaggingResults() || world.chance(0.5))) {
             // The results lag behind their input, unless a restore point asks for them.
             settings.put("remote.upload.interval.ms", Integer.toString(world.between(6_000, 20_000)));
         }
