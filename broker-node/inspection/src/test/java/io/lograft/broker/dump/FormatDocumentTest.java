@@ -2,6 +2,7 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
@@ -65,7 +66,7 @@ final class FormatDocumentTest {
         append(log, BatchOptions.plain(Compression.NONE), 1500, 5, "d");
         append(log, BatchOptions.plain(Compression.NONE), 3000, 5, "e");
         log.closeCleanly();
-        directory.checkpoint(Map.of(name, new LogDirectory.Checkpoint(log.recoveryPoint(), 4, 0)));
+        directory.checkpoints().write(Map.of(name, new DirectoryCheckpoints.Checkpoint(log.recoveryPoint(), 4, 0)));
         directory.closeCleanly();
 
         List<String> shown = blocks("segment.md", "## Example");

@@ -3,6 +3,7 @@ package io.lograft.broker.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
@@ -141,8 +142,11 @@ public final class SampleDirectory {
     void checkpoint() throws IOException {
         for (PartitionLog log : List.of(orders, groups)) {
             var point = log.recoveryPoint();
-            directory.checkpoint(
-                    Map.of(log.name(), new LogDirectory.Checkpoint(point, log.logEndOffset(), log.logStartOffset())));
+            directory
+                    .checkpoints()
+                    .write(Map.of(
+                            log.name(),
+                            new DirectoryCheckpoints.Checkpoint(point, log.logEndOffset(), log.logStartOffset())));
             log.recorded(point, log.logStartOffset());
         }
     }

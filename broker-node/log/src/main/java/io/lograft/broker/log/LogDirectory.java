@@ -6,7 +6,6 @@ import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
 import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.WriteAheadJournal;
@@ -18,11 +17,9 @@ import io.lograft.model.TopicPartition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,15 +27,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The files of one log directory: creates, opens and deletes its partition logs, and stores their checkpoints. This
- * process holds the directory's lock. An instance is used by one thread at a time, but several may call
- * {@link #openPartition} for different partitions before the first {@link #checkpoint}. Each open log is owned by its
- * partition's event loop.
+ * The files of one log directory: creates, opens and deletes its partition logs. This process holds the directory's
+ * lock. An instance is used by one thread at a time, but several may call {@link #openPartition} for different
+ * partitions before the {@link #checkpoints} first change. Each open log is owned by its partition's event loop.
  *
  * <p>At startup, call {@link #open}, check {@link #identity} and {@link #lastStop}, and call {@link #beginWriting}.
  * Then call {@link #openPartition} for each of {@link #partitions}, and call {@link #lossesReported} once the cluster
- * no longer relies on records that a crash may have lost here. For a clean shutdown, close each log cleanly, then call
- * {@link #checkpoint} and {@link #closeCleanly}.
+ * no longer relies on records that a crash may have lost here. For a clean shutdown, close each log cleanly, write the
+ * {@link #checkpoints}, and call {@link #closeCleanly}.
  *
  * <p>A process may crash again before it reports such a loss. So the evidence is kept until {@link #lossesReported}:
  * the old boot id after a machine crash, and the absence of the clean-shutdown marker.
@@ -51,12 +47,6 @@ public final class LogDirectory implements AutoCloseable {
     /** Whether the last process stopped cleanly, and whether the machine has kept the page cache since. */
     public record LastStop(boolean isClean, boolean isSameBoot) {}
 
-    /**
-     * The offset below which records and side files are on the disk, with the log's count of truncations at that time.
-     * A truncation before the point is written lowers it.
-     */
-    public record RecoveryPoint(long offset, long truncations) {}
-
     /** Another process holds the directory. */
     public static final class InUseException extends IOException {
         private static final long serialVersionUID = 1;
@@ -66,18 +56,11 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** The checkpointed offsets of a partition. */
-    public record Checkpoint(RecoveryPoint recoveryPoint, long highWatermark, long logStartOffset) {}
-
     private static final String LOCK = ".lock";
     private static final String CLEAN = ".clean-shutdown";
     private static final String BOOT_ID = "boot-id";
     private static final String FAILED_BOOT_ID = "failed-boot-id";
-    private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
-    private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
-    private static final String LOG_STARTS = "log-start-offset-checkpoint";
     private static final String REPAIRED = "repaired-logs";
-    private static final String COPY_KEY_SUFFIX = "~future";
 
     static final String NEW_SUFFIX = "-new";
 
@@ -88,9 +71,7 @@ public final class LogDirectory implements AutoCloseable {
     private final String cacheId;
 
     private final LastStop lastStop;
-    private final OffsetCheckpointFile recoveryPoints;
-    private final OffsetCheckpointFile highWatermarks;
-    private final OffsetCheckpointFile logStarts;
+    private final DirectoryCheckpoints checkpoints;
     private final DirectoryJournals journals;
     private final Set<TopicPartition> repaired = new TreeSet<>();
     private Optional<Identity> identity;
@@ -112,9 +93,7 @@ public final class LogDirectory implements AutoCloseable {
         // Versions before 0.5.0 have recorded the boot alone.
         this.lastStop = new LastStop(
                 store.exists(CLEAN), !bootId.isEmpty() && (recorded.equals(cacheId) || recorded.equals(bootId)));
-        this.recoveryPoints = OffsetCheckpointFile.read(store, RECOVERY_POINTS);
-        this.highWatermarks = OffsetCheckpointFile.read(store, HIGH_WATERMARKS);
-        this.logStarts = OffsetCheckpointFile.read(store, LOG_STARTS);
+        this.checkpoints = DirectoryCheckpoints.read(store);
         AtomicFileIo.readText(store, REPAIRED)
                 .lines()
                 .forEach(line -> parse(line).ifPresent(repaired::add));
@@ -231,11 +210,11 @@ public final class LogDirectory implements AutoCloseable {
 
     /**
      * Returns the names that have a checkpoint, but no partition directory. Such a log was removed by hand, unless
-     * a crash or a version before 0.6.0 has left the checkpoint without calling {@link #dropRecoveryPoints}.
+     * a crash or a version before 0.6.0 has left the checkpoint without calling
+     * {@link DirectoryCheckpoints#dropRecoveryPoints}.
      */
     public Set<TopicPartition> missingPartitions() throws IOException {
-        Set<TopicPartition> missing = new TreeSet<>(recoveryPoints.names());
-        missing.removeIf(name -> name.topic().endsWith(COPY_KEY_SUFFIX));
+        Set<TopicPartition> missing = new TreeSet<>(checkpoints.namesWithRecoveryPoint());
         names().forEach(missing::remove);
         return missing;
     }
@@ -288,7 +267,11 @@ public final class LogDirectory implements AutoCloseable {
 
         JournalReplay replay = JournalReplay.run(files, journals);
         PartitionLog log = new PartitionLog(
-                name, files, config, LogRecovery.open(files, config, replay.addTo(checkpointsOf(name)), nowMs));
+                name,
+                files,
+                config,
+                LogRecovery.open(
+                        files, config, replay.addTo(checkpoints.forRecovery(name, lastStop.isClean())), nowMs));
         try {
             replay.finish();
         } catch (IOException failed) {
@@ -296,16 +279,6 @@ public final class LogDirectory implements AutoCloseable {
             throw failed;
         }
         return log;
-    }
-
-    private LogRecovery.Checkpoints checkpointsOf(TopicPartition name) {
-        return new LogRecovery.Checkpoints(
-                lastStop.isClean(),
-                recoveryPoints.offset(name),
-                highWatermarks.offset(name),
-                logStarts.offset(name, -1),
-                0,
-                Long.MAX_VALUE);
     }
 
     /**
@@ -329,7 +302,7 @@ public final class LogDirectory implements AutoCloseable {
                     name,
                     files,
                     JournalReplay.salvage(files, journals),
-                    checkpointsOf(name),
+                    checkpoints.forRecovery(name, lastStop.isClean()),
                     damage.getMessage(),
                     nowMs));
         }
@@ -361,7 +334,7 @@ public final class LogDirectory implements AutoCloseable {
         PartitionFiles.Metadata metadata = new PartitionFiles.Metadata(topicId, mode);
         files.writeFirstMetadata(metadata);
         // A checkpoint under this name belongs to a log that is gone.
-        boolean isNameUsed = recoveryPoints.mayHave(name) || highWatermarks.mayHave(name) || logStarts.mayHave(name);
+        boolean isNameUsed = checkpoints.mayHave(name);
         if (isNameUsed) {
             files.writeTruncationPoint(0);
         }
@@ -408,6 +381,10 @@ public final class LogDirectory implements AutoCloseable {
         return PartitionFiles.isLeftover(file);
     }
 
+    public DirectoryCheckpoints checkpoints() {
+        return checkpoints;
+    }
+
     /** The disk itself, for operations on whole files. */
     public FileStore store() {
         return store;
@@ -429,88 +406,32 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * The high watermark that was checkpointed last, as far as it is of the log that is there now: not beyond a later
-     * truncation, nor of a log that had the name before. 0 if there is none.
-     */
-    public long checkpointedHighWatermark(TopicPartition name) throws IOException {
-        long checkpointed = highWatermarks.offset(name);
-        OptionalLong truncated = new PartitionFiles(store, name.toString()).readTruncationPoint();
-        return Math.min(checkpointed, truncated.orElse(checkpointed));
-    }
-
-    /**
      * Removes a closed or abandoned log durably. Deleting its files may take long, and is left to
      * {@link DeferredDirectoryDeleter}.
      */
     public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
-        dropRecoveryPoints(List.of(name));
+        checkpoints.dropRecoveryPoints(List.of(name));
         new DeferredDirectoryDeleter(store)
                 .markForDeletion(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
-        forgetCheckpoints(name);
-    }
-
-    /**
-     * Removes the recovery points of closed logs durably, in one write. After a crash, a recovery point without a
-     * directory would make a new topic of that name count as lost. A log without one only takes longer to recover.
-     */
-    public void dropRecoveryPoints(Collection<TopicPartition> names) throws IOException {
-        if (names.stream().noneMatch(recoveryPoints::mayHave)) {
-            return;
-        }
-        names.forEach(recoveryPoints::remove);
-        try {
-            recoveryPoints.writeIfChanged(store);
-        } catch (DiskFullException full) {
-            // A deletion must be able to free a full disk. The next checkpoint writes the file.
-            return;
-        }
+        checkpoints.forget(name);
     }
 
     /** Gives a closed log a free name, durably. It can be opened under both names while it changes. */
     public void renamePartition(TopicPartition from, TopicPartition to) throws IOException {
         journals.keepFor(from.toString());
-        List.of(recoveryPoints, highWatermarks, logStarts).forEach(table -> table.copy(from, to));
-        recoveryPoints.remove(from);
+        checkpoints.beginRename(from, to);
         try {
-            checkpoint(Map.of());
+            checkpoints.write();
             store.rename(from.toString(), to.toString());
             store.syncDirectory("");
         } catch (IOException failed) {
             if (!store.exists(from.toString())) {
                 store.rename(to.toString(), from.toString());
             }
-            recoveryPoints.copy(to, from);
-            forgetCheckpoints(to);
+            checkpoints.undoRename(from, to);
             throw failed;
         }
-        forgetCheckpoints(from);
-    }
-
-    /** Writes the checkpoint of a move's complete copy, durably. It goes by the topic's id, because a name may pass to another topic. */
-    public void checkpointCopy(PartitionId id, TopicPartition name, Checkpoint checkpoint) throws IOException {
-        // After a rollback, a version before 0.5.0 looks for it under the name.
-        checkpoint(Map.of(keyOfCopy(id), checkpoint, name, checkpoint));
-    }
-
-    /** Gives a free name the checkpoint of a copy, durably, before the copy gets that name. */
-    public void adoptCheckpointOfCopy(PartitionId id, TopicPartition name) throws IOException {
-        // Versions before 0.5.0 have recorded it only under the name.
-        if (logStarts.has(keyOfCopy(id))) {
-            List.of(recoveryPoints, highWatermarks, logStarts).forEach(table -> table.copy(keyOfCopy(id), name));
-            checkpoint(Map.of());
-        }
-    }
-
-    /** Removes the checkpoints of a move's copy of this name, which has become the log or was deleted. */
-    public void forgetCopy(PartitionId id, TopicPartition name) throws IOException {
-        forgetCheckpoints(keyOfCopy(id));
-        if (!store.exists(name.toString())) {
-            forgetCheckpoints(name);
-        }
-    }
-
-    private static TopicPartition keyOfCopy(PartitionId id) {
-        return new TopicPartition(id.topic() + COPY_KEY_SUFFIX, id.partition());
+        checkpoints.forget(from);
     }
 
     /**
@@ -521,9 +442,9 @@ public final class LogDirectory implements AutoCloseable {
             throws IOException {
         journals.keepFor(name.toString());
         String renamed = new DamagedLogQuarantine(store).adopt(name.toString(), name, topicId, reason);
-        forgetCheckpoints(name);
+        checkpoints.forget(name);
         // This comes last, because the recovery point may be the only proof that the log is damaged.
-        dropRecoveryPoints(List.of(name));
+        checkpoints.dropRecoveryPoints(List.of(name));
         return renamed;
     }
 
@@ -549,44 +470,11 @@ public final class LogDirectory implements AutoCloseable {
         return kept;
     }
 
-    private void forgetCheckpoints(TopicPartition name) {
-        recoveryPoints.remove(name);
-        highWatermarks.remove(name);
-        logStarts.remove(name);
-    }
-
     private void deleteTree(String directory) throws IOException {
         for (String name : store.list(directory)) {
             store.delete(directory + "/" + name);
         }
         store.delete(directory);
-    }
-
-    /**
-     * Writes the checkpoints of these partitions, durably; partitions not named keep their values. Afterwards each log
-     * is to be told ({@link PartitionLog#recorded}).
-     */
-    public void checkpoint(Map<TopicPartition, Checkpoint> partitions) throws IOException {
-        partitions.forEach(this::noteCheckpoint);
-        recoveryPoints.writeIfChanged(store);
-        highWatermarks.writeIfChanged(store);
-        logStarts.writeIfChanged(store);
-    }
-
-    /** Adds these log starts to the checkpoint of a folder that keeps logs for an import, durably. */
-    public void checkpointLogStartsIn(String folder, Map<TopicPartition, Long> starts) throws IOException {
-        if (!starts.isEmpty()) {
-            OffsetCheckpointFile kept = OffsetCheckpointFile.read(store, folder + "/" + LOG_STARTS);
-            starts.forEach(kept::put);
-            kept.writeIfChanged(store);
-        }
-    }
-
-    /** Buffers a checkpoint until the next write. */
-    public void noteCheckpoint(TopicPartition name, Checkpoint checkpoint) {
-        recoveryPoints.put(name, checkpoint.recoveryPoint().offset());
-        highWatermarks.put(name, checkpoint.highWatermark());
-        logStarts.put(name, checkpoint.logStartOffset());
     }
 
     /** Marks the directory as one whose fsync failed under this boot id; as far as the disk still lets it. */

@@ -210,7 +210,7 @@ final class DiskFullTest {
             }
             disk.crash(Loss.ALL, at);
             harness.open(900);
-            assertThat(harness.directory.checkpointedHighWatermark(LogHarness.NAME))
+            assertThat(harness.directory.checkpoints().highWatermark(LogHarness.NAME))
                     .isEqualTo(5);
             assertThat(harness.log.logEndOffset()).isEqualTo(harness.log.flushedOffset());
         }

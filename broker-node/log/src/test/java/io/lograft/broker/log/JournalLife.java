@@ -265,7 +265,7 @@ final class JournalLife {
             account.log = other.openPartition(account.name, CONFIG, NOW_MS);
             truncate(account, 1);
             account.log.closeCleanly();
-            directory.checkpoint(Map.of(account.name, checkpointOf(account)));
+            directory.checkpoints().write(Map.of(account.name, checkpointOf(account)));
             copy(account, other.store(), store);
             account.keptBelow = keptBelow - 1;
         }
@@ -294,15 +294,15 @@ final class JournalLife {
 
     private void checkpoint() throws IOException {
         for (Account account : all) {
-            LogDirectory.Checkpoint point = checkpointOf(account);
-            directory.checkpoint(Map.of(account.name, point));
+            DirectoryCheckpoints.Checkpoint point = checkpointOf(account);
+            directory.checkpoints().write(Map.of(account.name, point));
             account.log.recorded(point.recoveryPoint(), point.logStartOffset());
         }
     }
 
     /** The high watermark is left out, so that only the recovery point and the journal speak for the records. */
-    private static LogDirectory.Checkpoint checkpointOf(Account account) {
-        return new LogDirectory.Checkpoint(account.log.recoveryPoint(), 0, account.log.logStartOffset());
+    private static DirectoryCheckpoints.Checkpoint checkpointOf(Account account) {
+        return new DirectoryCheckpoints.Checkpoint(account.log.recoveryPoint(), 0, account.log.logStartOffset());
     }
 
     private void stopCleanly() throws IOException {

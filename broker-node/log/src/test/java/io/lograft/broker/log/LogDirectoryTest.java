@@ -149,7 +149,7 @@ final class LogDirectoryTest {
         for (String line : List.of("a-b 0", "a-b zero 5", "a-b 0 five", "a-b -1 5", "")) {
             CheckpointFile.replace(store, "replication-offset-checkpoint", List.of("c 1 7", line));
             try (LogDirectory directory = LogDirectory.open(store, "boot")) {
-                assertThat(directory.checkpointedHighWatermark(new TopicPartition("c", 1)))
+                assertThat(directory.checkpoints().highWatermark(new TopicPartition("c", 1)))
                         .as("with the line '%s'", line)
                         .isZero();
             }
@@ -225,7 +225,9 @@ final class LogDirectoryTest {
         TopicPartition sealed = new TopicPartition("sealed", 3);
         LogDirectory first = opened();
         createWithCheckpoint(first);
-        first.checkpoint(Map.of(A, new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(7, 0), 7, 0)));
+        first.checkpoints()
+                .write(Map.of(
+                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(7, 0), 7, 0)));
         store.crash(Loss.ALL, 0);
         boolean isDone = false;
         for (int step = 1; !isDone; step++) {
@@ -249,8 +251,8 @@ final class LogDirectoryTest {
     void aForgottenCopyLeavesTheRecoveryPointOfALogWithItsName() throws IOException {
         LogDirectory directory = opened();
         createWithCheckpoint(directory);
-        directory.forgetCopy(new PartitionId(new TopicId(9, 9), A.partition()), A);
-        directory.checkpoint(Map.of());
+        directory.checkpoints().forgetCopy(new PartitionId(new TopicId(9, 9), A.partition()), A);
+        directory.checkpoints().write();
         assertThat(CheckpointFile.read(store, "recovery-point-offset-checkpoint")
                         .orElseThrow())
                 .hasSize(1);
@@ -276,22 +278,28 @@ final class LogDirectoryTest {
 
     private static void createWithCheckpoint(LogDirectory directory) throws IOException {
         directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL).abandon();
-        directory.checkpoint(Map.of(A, new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(0, 0), 0, 0)));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(0, 0), 0, 0)));
     }
 
     @Test
     void aPartitionMadeAnewKnowsNothingOfTheOldOnesCheckpoints() throws IOException {
         LogDirectory directory = opened();
         PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
-        directory.checkpoint(Map.of(A, new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(50, 0), 40, 30)));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(50, 0), 40, 30)));
         old.abandon();
         directory.deletePartition(A, ID);
         directory.createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
-        assertThat(directory.checkpointedHighWatermark(A)).isZero();
+        assertThat(directory.checkpoints().highWatermark(A)).isZero();
         store.crash(Loss.ALL, 0);
         LogDirectory again = opened();
         PartitionLog log = again.openPartition(A, LogHarness.SMALL, 100);
-        assertThat(again.checkpointedHighWatermark(A)).isZero();
+        assertThat(again.checkpoints().highWatermark(A)).isZero();
         assertThat(log.logEndOffset()).isZero();
         assertThat(log.topicId()).isEqualTo(new TopicId(5, 5));
     }
@@ -300,7 +308,10 @@ final class LogDirectoryTest {
     void aPartitionMadeAnewForgetsTheOldOnesCheckpointsForGoodThoughItIsTruncated() throws IOException {
         LogDirectory directory = opened();
         PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
-        directory.checkpoint(Map.of(A, new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(2, 0), 2, 0)));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(2, 0), 2, 0)));
         old.abandon();
         directory.deletePartition(A, ID);
         PartitionLog log = directory.createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
@@ -309,13 +320,16 @@ final class LogDirectoryTest {
         }
         log.truncateTo(3, 1);
         store.crash(Loss.ALL, 0);
-        assertThat(opened().checkpointedHighWatermark(A)).isZero();
+        assertThat(opened().checkpoints().highWatermark(A)).isZero();
     }
 
     @Test
     void checkpointsHaveKafkasLayoutAndSurviveACrash() throws IOException {
         LogDirectory directory = opened();
-        directory.checkpoint(Map.of(A, new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(50, 0), 40, 30)));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(50, 0), 40, 30)));
         store.crash(Loss.ALL, 0);
         assertThat(AtomicFileIo.read(store, "recovery-point-offset-checkpoint"))
                 .asString()
@@ -327,8 +341,8 @@ final class LogDirectoryTest {
                 .asString()
                 .matches("0\n1\na-b 3 30\ncrc [0-9a-f]{8}\n");
         LogDirectory again = opened();
-        assertThat(again.checkpointedHighWatermark(A)).isEqualTo(40);
-        assertThat(again.checkpointedHighWatermark(new TopicPartition("other", 0)))
+        assertThat(again.checkpoints().highWatermark(A)).isEqualTo(40);
+        assertThat(again.checkpoints().highWatermark(new TopicPartition("other", 0)))
                 .isZero();
     }
 

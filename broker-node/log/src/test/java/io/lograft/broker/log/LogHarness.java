@@ -56,8 +56,10 @@ final class LogHarness {
     }
 
     void checkpoint(long highWatermark) throws IOException {
-        LogDirectory.RecoveryPoint point = log.recoveryPoint();
-        directory.checkpoint(Map.of(NAME, new LogDirectory.Checkpoint(point, highWatermark, log.logStartOffset())));
+        DirectoryCheckpoints.RecoveryPoint point = log.recoveryPoint();
+        directory
+                .checkpoints()
+                .write(Map.of(NAME, new DirectoryCheckpoints.Checkpoint(point, highWatermark, log.logStartOffset())));
         log.recorded(point, log.logStartOffset());
     }
 

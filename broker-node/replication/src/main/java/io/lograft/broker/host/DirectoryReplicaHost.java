@@ -1,5 +1,6 @@
 package io.lograft.broker.host;
 
+import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -10,6 +11,7 @@ import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.KeptLogFinder;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
@@ -238,9 +240,9 @@ public final class DirectoryReplicaHost {
         if (copies.has(copyName, topic)) {
             // The metadata points to this copy, so a log beside it is older.
             deleteNow(name, topic);
-            directory.adoptCheckpointOfCopy(spec.id(), name);
+            directory.checkpoints().adoptCopy(spec.id(), name);
             copies.promote(copyName, topic, name);
-            directory.forgetCopy(spec.id(), copyName);
+            directory.checkpoints().forgetCopy(spec.id(), copyName);
         }
         copyNames.remove(spec.id());
         if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
@@ -264,7 +266,7 @@ public final class DirectoryReplicaHost {
     private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
             requirePossibleEpoch(spec, log);
-            long highWatermark = directory.checkpointedHighWatermark(spec.name());
+            long highWatermark = directory.checkpoints().highWatermark(spec.name());
             long firstNumber = registry.firstFollowNumber(spec.id());
             ReplicaRuntime runtime = new ReplicaRuntime(
                     spec,
@@ -287,7 +289,7 @@ public final class DirectoryReplicaHost {
     /** Refuses a log whose last batch has a damaged leader epoch, since no later leader could append to it. */
     private static void requirePossibleEpoch(DesiredReplicaState spec, PartitionLog log) throws CorruptLogException {
         int leaderEpoch = spec.configuration().leaderEpoch();
-        if (log.lastEpoch() > leaderEpoch) {
+        if (LostReplicaFinder.LogState.of(log).hasDamagedEpoch(leaderEpoch)) {
             throw new CorruptLogException(
                     spec.name().toString(),
                     0,
@@ -329,7 +331,7 @@ public final class DirectoryReplicaHost {
             // One write serves all waiting deletions, since the file has a line for each partition of the directory.
             List<TopicPartition> names = List.copyOf(queuedDeletions);
             names.forEach(queuedDeletions::remove);
-            directory.dropRecoveryPoints(names);
+            directory.checkpoints().dropRecoveryPoints(names);
             deleteNow(name, topic);
         });
     }
@@ -347,9 +349,10 @@ public final class DirectoryReplicaHost {
     void dropStaleRecoveryPoints(Set<TopicPartition> placedHere) {
         unlessClosed(() -> {
             try {
-                directory.dropRecoveryPoints(directory.missingPartitions().stream()
+                List<TopicPartition> stale = directory.missingPartitions().stream()
                         .filter(name -> !placedHere.contains(name))
-                        .toList());
+                        .toList();
+                directory.checkpoints().dropRecoveryPoints(stale);
             } catch (IOException failed) {
                 if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
                     dependencies.failures().failed("checkpoints", failed);
@@ -372,7 +375,7 @@ public final class DirectoryReplicaHost {
         PartitionLog idle = recovered.remove(from);
         if (idle != null) {
             try {
-                directory.noteCheckpoint(from, closeIdle(idle));
+                directory.checkpoints().put(from, closeIdle(idle));
             } catch (IOException failed) {
                 hasUnflushedLog = true;
                 idle.abandon();
@@ -456,11 +459,12 @@ public final class DirectoryReplicaHost {
     // ---- moves between directories
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
-    CompletableFuture<LogDirectory.Checkpoint> release(ReplicaRuntime runtime) {
-        return closeReplica(runtime, () -> directory.checkpoint(Map.of()));
+    CompletableFuture<DirectoryCheckpoints.Checkpoint> release(ReplicaRuntime runtime) {
+        return closeReplica(runtime, () -> directory.checkpoints().write());
     }
 
-    private CompletableFuture<LogDirectory.Checkpoint> closeReplica(ReplicaRuntime runtime, FileIoTask.Step then) {
+    private CompletableFuture<DirectoryCheckpoints.Checkpoint> closeReplica(
+            ReplicaRuntime runtime, FileIoTask.Step then) {
         return FileIoTask.supply(storage, () -> {
                     releasing.add(runtime);
                     return unregisterAndStop(runtime);
@@ -469,12 +473,13 @@ public final class DirectoryReplicaHost {
                 .thenCompose(stopped -> FileIoTask.supply(storage, () -> closeAndRecord(runtime, then)));
     }
 
-    private LogDirectory.Checkpoint closeAndRecord(ReplicaRuntime stopped, FileIoTask.Step then) throws IOException {
+    private DirectoryCheckpoints.Checkpoint closeAndRecord(ReplicaRuntime stopped, FileIoTask.Step then)
+            throws IOException {
         requireOpen();
         releasing.remove(stopped);
         try {
-            LogDirectory.Checkpoint point = stopped.storage().closeLog();
-            directory.noteCheckpoint(stopped.topicPartition(), point);
+            DirectoryCheckpoints.Checkpoint point = stopped.storage().closeLog();
+            directory.checkpoints().put(stopped.topicPartition(), point);
             then.run();
             return point;
         } catch (IOException failed) {
@@ -486,10 +491,10 @@ public final class DirectoryReplicaHost {
     }
 
     /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
-    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, LogDirectory.Checkpoint point) {
+    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, DirectoryCheckpoints.Checkpoint point) {
         return write(() -> {
             copyNames.put(id, name);
-            directory.checkpointCopy(id, name, point);
+            directory.checkpoints().writeCopy(id, name, point);
         });
     }
 
@@ -518,7 +523,7 @@ public final class DirectoryReplicaHost {
             TopicPartition copyName = copyNames.getOrDefault(id, name);
             copies.markForDeletion(copyName, id.topic());
             copyNames.remove(id);
-            directory.forgetCopy(id, copyName);
+            directory.checkpoints().forgetCopy(id, copyName);
             purger.begin();
         } catch (IOException failed) {
             dependencies.failures().report(id, name, failed);
@@ -601,13 +606,15 @@ public final class DirectoryReplicaHost {
 
     /** Stops every replica, flushes and closes the logs, and writes their last checkpoints. */
     public CompletableFuture<Void> closeLogs() {
-        Map<TopicPartition, LogDirectory.Checkpoint> points = new ConcurrentHashMap<>();
+        Map<TopicPartition, DirectoryCheckpoints.Checkpoint> points = new ConcurrentHashMap<>();
         return FileIoTask.supply(storage, () -> closeAll(points))
                 .thenCompose(Function.identity())
-                .thenCompose(closed -> FileIoTask.execute(storage, () -> directory.checkpoint(points)));
+                .thenCompose(closed -> FileIoTask.execute(
+                        storage, () -> directory.checkpoints().write(points)));
     }
 
-    private CompletableFuture<Void> closeAll(Map<TopicPartition, LogDirectory.Checkpoint> points) throws IOException {
+    private CompletableFuture<Void> closeAll(Map<TopicPartition, DirectoryCheckpoints.Checkpoint> points)
+            throws IOException {
         requireOpen();
         List<FileIoTask.Step> closings = new ArrayList<>();
         close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
@@ -623,10 +630,10 @@ public final class DirectoryReplicaHost {
     }
 
     /** Closes a log without a running replica, and returns its checkpoint, which recovery may have changed. */
-    private LogDirectory.Checkpoint closeIdle(PartitionLog log) throws IOException {
-        long highWatermark = directory.checkpointedHighWatermark(log.name());
+    private DirectoryCheckpoints.Checkpoint closeIdle(PartitionLog log) throws IOException {
+        long highWatermark = directory.checkpoints().highWatermark(log.name());
         log.closeCleanly();
-        return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+        return new DirectoryCheckpoints.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
     }
 
     /** Marks a clean shutdown after {@link #closeLogs}, so that the next startup skips log recovery. */

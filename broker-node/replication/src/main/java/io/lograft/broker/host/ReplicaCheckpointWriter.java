@@ -1,5 +1,6 @@
 package io.lograft.broker.host;
 
+import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
@@ -97,7 +98,7 @@ final class ReplicaCheckpointWriter {
     }
 
     private void collect(Collection<ReplicaRuntime> runtimes, CompletableFuture<Void> done) {
-        Map<ReplicaRuntime, CompletableFuture<LogDirectory.Checkpoint>> collected = new LinkedHashMap<>();
+        Map<ReplicaRuntime, CompletableFuture<DirectoryCheckpoints.Checkpoint>> collected = new LinkedHashMap<>();
         for (ReplicaRuntime runtime : runtimes) {
             collected.put(runtime, runtime.storage().checkpoint());
         }
@@ -112,16 +113,17 @@ final class ReplicaCheckpointWriter {
     }
 
     private void written(
-            Map<ReplicaRuntime, CompletableFuture<LogDirectory.Checkpoint>> collected, CompletableFuture<Void> done) {
+            Map<ReplicaRuntime, CompletableFuture<DirectoryCheckpoints.Checkpoint>> collected,
+            CompletableFuture<Void> done) {
         // If a replica was removed meanwhile, another topic's replica may now have its name.
         collected
                 .keySet()
                 .removeIf(runtime -> replicas.get(runtime.id()) != runtime
                         || collected.get(runtime).join() == null);
-        Map<TopicPartition, LogDirectory.Checkpoint> points = new LinkedHashMap<>();
+        Map<TopicPartition, DirectoryCheckpoints.Checkpoint> points = new LinkedHashMap<>();
         collected.forEach((runtime, point) -> points.put(runtime.topicPartition(), point.join()));
         try {
-            directory.checkpoint(points);
+            directory.checkpoints().write(points);
             collected.forEach((runtime, point) -> runtime.storage().checkpointed(point.join()));
             isCheckpointWaiting = false;
             done.complete(null);

@@ -120,7 +120,7 @@ public final class UnclaimedLogPreserver {
                 starts.put(log.name(), log.logStartOffset());
             }
         }
-        storage.directory().checkpointLogStartsIn(placeOf(image), starts);
+        storage.directory().checkpoints().writeLogStartsIn(placeOf(image), starts);
     }
 
     private static String placeOf(ClusterImage image) {

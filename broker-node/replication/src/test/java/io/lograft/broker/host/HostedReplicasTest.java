@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
@@ -216,7 +217,10 @@ final class HostedReplicasTest {
 
     private DirectoryReplicaHost recordCopyIn(HostFixture.TestDisk disk) {
         DirectoryReplicaHost host = broker.hosts.find(disk.id).orElseThrow().replicas();
-        host.recordCopy(OLD.id(), OLD.name(), new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(2, 0), 2, 1));
+        host.recordCopy(
+                OLD.id(),
+                OLD.name(),
+                new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(2, 0), 2, 1));
         broker.pass(0);
         return host;
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.fuzz;
 
+import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
@@ -96,8 +97,12 @@ public final class LogFilesFuzz {
     }
 
     private static void checkpoint(LogDirectory directory, PartitionLog log) throws IOException {
-        directory.checkpoint(Map.of(
-                NAME, new LogDirectory.Checkpoint(log.recoveryPoint(), log.logEndOffset(), log.logStartOffset())));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        NAME,
+                        new DirectoryCheckpoints.Checkpoint(
+                                log.recoveryPoint(), log.logEndOffset(), log.logStartOffset())));
         log.recorded(log.recoveryPoint(), log.logStartOffset());
     }
 
