@@ -269,7 +269,8 @@ final class KafkaImportCommand implements Callable<Integer> {
             for (Map.Entry<Integer, ImportSourcePartition> partition :
                     source.partitions().entrySet()) {
                 TopicPartition name = new TopicPartition(source.name(), partition.getKey());
-                PartitionImporter part = new PartitionImporter(cluster, name, partition.getValue(), records);
+                PartitionImporter part = new PartitionImporter(
+                        cluster, name, partition.getValue(), !topic.hasOwnRecords(partition.getKey()), records);
                 long from = topic.end(partition.getKey());
                 done.submit(() -> part.run(from, isIncomplete));
                 total += partition.getValue().best().recordCount();

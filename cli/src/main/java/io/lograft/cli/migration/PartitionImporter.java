@@ -32,6 +32,9 @@ final class PartitionImporter {
     private final ImportedRecordVerifier comparison;
     private final TopicPartition partition;
     private final ImportSourcePartition source;
+    /** If true, the partition's records below the source's first offset are deleted. */
+    private final boolean startsLikeSource;
+
     private final LongAdder progress;
     /** Records in chunks that are committed. */
     private long written;
@@ -52,11 +55,17 @@ final class PartitionImporter {
             List<String> damages,
             String failure) {}
 
-    PartitionImporter(Lograft cluster, TopicPartition partition, ImportSourcePartition source, LongAdder progress) {
+    PartitionImporter(
+            Lograft cluster,
+            TopicPartition partition,
+            ImportSourcePartition source,
+            boolean startsLikeSource,
+            LongAdder progress) {
         this.admin = cluster.admin();
         this.comparison = new ImportedRecordVerifier(cluster, partition, source);
         this.partition = partition;
         this.source = source;
+        this.startsLikeSource = startsLikeSource;
         this.progress = progress;
     }
 
@@ -101,7 +110,9 @@ final class PartitionImporter {
             damages.addAll(reader.damages());
         }
         long first = source.firstOffset();
-        if (first > 0 && admin.beginningOffsets(List.of(partition)).get(partition) < first) {
+        if (startsLikeSource
+                && first > 0
+                && admin.beginningOffsets(List.of(partition)).get(partition) < first) {
             admin.deleteRecords(Map.of(partition, first));
         }
     }

@@ -194,7 +194,7 @@ final class TopicImporter {
     private LograftException refusal(String why) {
         // A deletion of the same topic would lose its other partitions, which the files do not have.
         String remedy = isSameTopic
-                ? "Rename its folders to import them as another topic"
+                ? "To import it as another topic, rename its folders and its lines in log-start-offset-checkpoint"
                 : "Delete it here (lograft topic delete " + source.name() + ")";
         return new LograftException(
                 ErrorCode.TOPIC_ALREADY_EXISTS,
@@ -223,6 +223,14 @@ final class TopicImporter {
     /** Returns the offset at which a partition's import continues. */
     long end(int number) {
         return ends.get(partition(number));
+    }
+
+    /**
+     * Returns true if the files are only a replica of a partition that the cluster has. Its older records must stay,
+     * because they may be in remote storage alone.
+     */
+    boolean hasOwnRecords(int number) {
+        return isSameTopic && end(number) > 0;
     }
 
     /** Counts a fully imported partition, and returns true if it was the last one. */

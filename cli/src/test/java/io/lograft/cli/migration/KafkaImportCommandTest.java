@@ -200,6 +200,24 @@ class KafkaImportCommandTest {
         }
     }
 
+    /** The files of a tiered partition begin later than the partition does, since its oldest records are only in the bucket. */
+    @Test
+    void theFilesOfAPartitionThatTheClusterHasDeleteNoneOfItsOlderRecords() throws IOException {
+        TopicPartition tiered = new TopicPartition("tiered", 0);
+        try (Lograft client = Lograft.connect(cluster.bootstrap())) {
+            Map<String, String> forever = Map.of("retention.ms", "-1");
+            TopicListing topic = client.admin().createTopic(new NewTopic("tiered", 1, 1, forever));
+            writeLograftPartition("tiered-0", topic.id(), "uploaded");
+            Files.write(kafka.resolve("tiered-0/00000000000000000001.log"), batch(1, "local"));
+            assertThat(run("--topic", "tiered")).as(() -> printed).isZero();
+
+            Files.delete(kafka.resolve("tiered-0/00000000000000000000.log"));
+            assertThat(run("--topic", "tiered")).as(() -> printed).isZero();
+
+            assertThat(client.admin().beginningOffsets(List.of(tiered))).containsEntry(tiered, 0L);
+        }
+    }
+
     @Test
     void aPartitionOfAnotherTopicWithTheSameNameIsNotAdded() throws IOException {
         cluster.createTopic("grown", 1);
