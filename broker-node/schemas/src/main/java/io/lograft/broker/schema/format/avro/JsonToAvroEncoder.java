@@ -119,15 +119,19 @@ final class JsonToAvroEncoder {
 
     private static Rounding rounding(Schema branch, JsonPrimitive number) {
         return switch (branch.getType()) {
-            case FLOAT -> isSame(number, Float.toString(number.getAsFloat())) ? Rounding.NONE : Rounding.TO_FLOAT;
-            case DOUBLE -> isSame(number, Double.toString(number.getAsDouble())) ? Rounding.NONE : Rounding.TO_DOUBLE;
+            case FLOAT -> isKeptAs(number, number.getAsFloat()) ? Rounding.NONE : Rounding.TO_FLOAT;
+            case DOUBLE -> isKeptAs(number, number.getAsDouble()) ? Rounding.NONE : Rounding.TO_DOUBLE;
             default -> Rounding.NONE;
         };
     }
 
-    private static boolean isSame(JsonPrimitive number, String stored) {
+    /** An integer must be stored exactly. For a fraction such as 0.1, it is enough that the stored value is printed so. */
+    private static boolean isKeptAs(JsonPrimitive number, Number stored) {
         try {
-            return number.getAsBigDecimal().compareTo(new BigDecimal(stored)) == 0;
+            BigDecimal written = number.getAsBigDecimal();
+            BigDecimal kept =
+                    written.scale() == 0 ? new BigDecimal(stored.doubleValue()) : new BigDecimal(stored.toString());
+            return written.compareTo(kept) == 0;
         } catch (NumberFormatException outOfRange) {
             return false;
         }

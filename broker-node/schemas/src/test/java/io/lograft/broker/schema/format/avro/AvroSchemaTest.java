@@ -99,6 +99,9 @@ public final class AvroSchemaTest {
             ['null','double','long'] | 9007199254740993       | 2
             ['null','double','long'] | 7                      | 1
             ['float','int']          | 16777217               | 1
+            ['float','long']         | 30000000000            | 1
+            ['float','long']         | 3.0E10                 | 0
+            ['double','long']        | 1700000000123000000    | 1
             ['float','double']       | 0.1234567890123        | 1
             ['float','double']       | 0.10                   | 0
             ['float','double']       | 0.12345678901234567891 | 1
