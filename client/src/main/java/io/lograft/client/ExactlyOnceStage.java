@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * An exactly-once consume-transform-produce loop, called a stage. It reads topics in a group, and turns each record
  * into any number of output records. The output of each poll is committed in one transaction with the offsets of its
- * input. If the function is slow, a transaction ends after a quarter of its timeout, and the remaining records are
- * polled again.
+ * input. If the function is slow, the stage polls fewer records. A transaction ends after a quarter of its timeout,
+ * and any remaining records are polled again.
  *
  * <pre>{@code
  * try (ExactlyOnceStage stage = cluster.stage("billing", "billing-1")) {
@@ -47,6 +47,8 @@ public final class ExactlyOnceStage implements AutoCloseable {
     /** The offsets of this stage's last commits. */
     private final Map<TopicPartition, Long> committed = new HashMap<>();
 
+    private int pollRecordsMax = Integer.MAX_VALUE;
+
     /**
      * Creates a stage from your own consumer and producer, which it closes. The consumer needs a group and an
      * {@code autoCommit} of zero.
@@ -70,7 +72,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
                 }
                 int aborts = 0;
                 while (!isStopped()) {
-                    aborts = process(consumer.poll(POLL), function, aborts) ? 0 : aborts + 1;
+                    aborts = process(consumer.poll(POLL, pollRecordsMax), function, aborts) ? 0 : aborts + 1;
                 }
             } finally {
                 stopped.countDown();
@@ -95,8 +97,8 @@ public final class ExactlyOnceStage implements AutoCloseable {
             producer.begin();
             int count = sendOutputs(records, function);
             if (count < records.size()) {
-                rewind(records.subList(count, records.size()));
                 offsets = offsetsAfter(records.subList(0, count));
+                rewind(records.subList(count, records.size()), offsets);
             }
             producer.sendOffsets(consumer, offsets);
             retryUntilResolved(producer::commit);
@@ -114,7 +116,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
                     "a transaction was aborted, and its {} records are processed again: {}",
                     records.size(),
                     e.getMessage());
-            rewind(records);
+            rewind(records, Map.of());
             pause(Backoff.REQUESTS.delayMs(abortsBefore + 1));
             return false;
         }
@@ -122,16 +124,22 @@ public final class ExactlyOnceStage implements AutoCloseable {
 
     /** Sends the output of the first records, while the transaction has time. Returns the count of those records. */
     private int sendOutputs(List<ConsumerRecord> records, Function<ConsumerRecord, List<ProducerRecord>> function) {
-        long dueNs = System.nanoTime() + producer.transactionTimeout().toNanos() / 4;
+        long beganNs = System.nanoTime();
+        long limitNs = producer.transactionTimeout().toNanos() / 4;
         int count = 0;
         for (ConsumerRecord record : records) {
             for (ProducerRecord output : function.apply(record)) {
                 var unused = producer.send(output);
             }
             count++;
-            if (System.nanoTime() - dueNs >= 0) {
+            if (System.nanoTime() - beganNs >= limitNs) {
                 break;
             }
+        }
+        if (count > 0) {
+            // The next poll should fit with time to spare, because a rewind fetches the same partition first again.
+            double share = (double) Math.max(1, System.nanoTime() - beganNs) / limitNs;
+            pollRecordsMax = Math.max(1, (int) (count / share / 2));
         }
         return count;
     }
@@ -161,10 +169,14 @@ public final class ExactlyOnceStage implements AutoCloseable {
     /**
      * Seeks back to the first of these records in each partition. They are all still assigned, because assignments
      * change only in a poll, before it takes records.
+     *
+     * @param handled the positions after the records before these, whose epochs let the consumer detect a truncation
      */
-    private void rewind(List<ConsumerRecord> records) {
-        Map<TopicPartition, Long> firsts = new HashMap<>();
-        records.forEach(record -> firsts.putIfAbsent(record.topicPartition(), record.offset()));
+    private void rewind(List<ConsumerRecord> records, Map<TopicPartition, OffsetAndMetadata> handled) {
+        Map<TopicPartition, OffsetAndMetadata> firsts = new HashMap<>();
+        records.forEach(record -> firsts.computeIfAbsent(
+                record.topicPartition(),
+                partition -> handled.getOrDefault(partition, OffsetAndMetadata.of(record.offset()))));
         firsts.forEach(consumer::seek);
     }
 

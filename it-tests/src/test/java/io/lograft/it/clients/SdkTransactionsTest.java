@@ -10,6 +10,7 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.client.ExactlyOnceStage;
 import io.lograft.client.GroupGeneration;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftMetrics;
 import io.lograft.client.NewTopic;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.Producer;
@@ -34,6 +35,8 @@ import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.proto.v1.TransactRequest;
 import io.lograft.wire.GrpcErrors;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,6 +217,9 @@ class SdkTransactionsTest {
         TransactionalProducer producer =
                 cluster.transactionalProducer("slow-1", Duration.ofSeconds(4), ProducerOptions.defaults());
 
+        MeterRegistry meters = new SimpleMeterRegistry();
+        new LograftMetrics(cluster).bindTo(meters);
+
         CompletableFuture<Void> run;
         try (ExactlyOnceStage stage = new ExactlyOnceStage(cluster.consumer("slow", MANUAL), producer)) {
             run = CompletableFuture.runAsync(
@@ -230,6 +236,10 @@ class SdkTransactionsTest {
         }
         run.join();
 
+        // Records that are fetched again and again could keep those of other partitions waiting for ever.
+        assertThat(meters.counter("lograft.consumer.records", "group", "slow").count())
+                .as("the records that were polled")
+                .isLessThan(3 * values.length);
         awaitValues(OUT, values);
     }
 
