@@ -295,8 +295,9 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
 /**
  * Keeps transactions short, because partitions are released only between them. A member that releases too late is fenced
- * and joins again, which would make the next member release too late.
+ * and joins again, which would make the next member release too late. The count grows only step by step, because a few
+ * fast records say little about the next ones.
  */
 function recordsPerTransaction(handled: number, elapsedMs: number): number {
-  return Math.max(1, Math.floor((handled * TRANSFORM_MS) / elapsedMs));
+  return Math.max(1, Math.min(2 * handled, Math.floor((handled * TRANSFORM_MS) / elapsedMs)));
 }

@@ -154,16 +154,16 @@ async function transform(...codes) {
   assert.deepEqual(codes, []);
 }
 
-/** Transforms a backlog of ten records, on a clock that only the function advances. */
+/** Transforms a backlog of 15 records, on a clock that only the function advances. */
 async function transactionSizes(context, msPerRecord) {
-  const connection = scriptedConnection(sends(records([...Array(10).keys()])));
+  const connection = scriptedConnection(sends(records([...Array(15).keys()])));
   const withGroup = new Subscription(connection, ["orders"], { group: "billing" }, () => {});
   const sizes = [];
   let handled = 0;
   connection.links[0].call = async (method, { commits, records: results }) => {
     assert.equal(commits[0].offset, handled);
     sizes.push(results.length);
-    if (handled === 10) withGroup.stop();
+    if (handled === 15) withGroup.stop();
     return { results: [] };
   };
   const clock = context.mock.method(performance, "now", () => handled * msPerRecord);
@@ -173,12 +173,12 @@ async function transactionSizes(context, msPerRecord) {
 }
 
 test("transform takes few records for a slow function, so that it can release partitions in time", async (context) => {
-  assert.deepEqual(await transactionSizes(context, 250), [1, 4, 4, 1]);
-  assert.deepEqual(await transactionSizes(context, 20_000), Array(10).fill(1));
+  assert.deepEqual(await transactionSizes(context, 250), [1, 2, 4, 4, 4]);
+  assert.deepEqual(await transactionSizes(context, 20_000), Array(15).fill(1));
 });
 
-test("transform takes maxRecords for a fast function", async (context) => {
-  assert.deepEqual(await transactionSizes(context, 0), [1, 6, 3]);
+test("transform grows step by step to maxRecords for a fast function", async (context) => {
+  assert.deepEqual(await transactionSizes(context, 0), [1, 2, 4, 6, 2]);
 });
 
 test("transform goes on after one of its topics is deleted", async () => {

@@ -231,5 +231,6 @@ def _records_per_transaction(handled: int, seconds: float) -> int:
     """Keeps transactions short, because partitions are released only between them.
 
     A member that releases too late is fenced and joins again, which would make the next member release too late.
+    The count grows only step by step, because a few fast records say little about the next ones.
     """
-    return max(1, int(handled * _TRANSFORM_SECONDS / max(seconds, 1e-9)))
+    return max(1, min(2 * handled, int(handled * _TRANSFORM_SECONDS / max(seconds, 1e-9))))

@@ -183,15 +183,15 @@ class SubscriptionTest(unittest.TestCase):
         self.assertEqual(left, [])
 
     def transaction_sizes(self, seconds_per_record):
-        """Transforms a backlog of ten records, on a clock that only the function advances."""
-        connection = ScriptedConnection(sends(records(*range(10))))
+        """Transforms a backlog of 15 records, on a clock that only the function advances."""
+        connection = ScriptedConnection(sends(records(*range(15))))
         with_group = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"], group="billing"))
         handled, sizes = [], []
 
         def transact(method, request, response, timeout):
             self.assertEqual(request.commits[0].offset, len(handled))
             sizes.append(len(handled) - sum(sizes))
-            if len(handled) == 10:
+            if len(handled) == 15:
                 with_group.stop()
             return response()
 
@@ -202,11 +202,11 @@ class SubscriptionTest(unittest.TestCase):
         return sizes
 
     def test_transform_takes_few_records_for_a_slow_function_so_that_it_can_release_partitions_in_time(self):
-        self.assertEqual(self.transaction_sizes(0.25), [1, 4, 4, 1])
-        self.assertEqual(self.transaction_sizes(20), [1] * 10)
+        self.assertEqual(self.transaction_sizes(0.25), [1, 2, 4, 4, 4])
+        self.assertEqual(self.transaction_sizes(20), [1] * 15)
 
-    def test_transform_takes_max_records_for_a_fast_function(self):
-        self.assertEqual(self.transaction_sizes(0), [1, 6, 3])
+    def test_transform_grows_step_by_step_to_max_records_for_a_fast_function(self):
+        self.assertEqual(self.transaction_sizes(0), [1, 2, 4, 6, 2])
 
     def test_transform_goes_on_after_one_of_its_topics_is_deleted(self):
         self.transform("UNKNOWN_TOPIC", None)
