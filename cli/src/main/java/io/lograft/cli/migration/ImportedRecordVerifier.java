@@ -12,6 +12,7 @@ import io.lograft.record.RecordCursor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -48,11 +49,9 @@ final class ImportedRecordVerifier {
         OptionalLong foreign = OptionalLong.empty();
         try (Consumer consumer = cluster.consumer();
                 SourceRecords expected = new SourceRecords(from)) {
-            consumer.assign(partition);
-            consumer.seek(partition, from);
-            long deadlineNs = System.nanoTime() + READ_TIMEOUT_NS;
-            for (long position = from; position < to; position = consumer.position(partition)) {
-                for (ConsumerRecord record : consumer.poll(POLL)) {
+            startAt(consumer, from);
+            while (consumer.position(partition) < to) {
+                for (ConsumerRecord record : nextRecords(consumer)) {
                     if (record.offset() >= to) {
                         break;
                     }
@@ -68,17 +67,47 @@ final class ImportedRecordVerifier {
                         return OptionalLong.of(foreign.orElse(expected.offset()));
                     }
                 }
-                if (consumer.position(partition) > position) {
-                    deadlineNs = System.nanoTime() + READ_TIMEOUT_NS;
-                } else if (System.nanoTime() > deadlineNs) {
-                    throw new LograftException(
-                            ErrorCode.REQUEST_TIMED_OUT,
-                            "offset " + position + " of " + partition + " could not be read in time");
-                }
             }
             boolean isRestMissing = gaps == Gaps.NONE && expected.offset() < to;
             return foreign.isEmpty() && isRestMissing ? OptionalLong.of(expected.offset()) : foreign;
         }
+    }
+
+    /**
+     * Returns true if the partition begins with a record before offset {@code to} that the source's files lack. An import
+     * writes whole batches, so it may itself have written records that are before the source's start.
+     */
+    boolean beginsWithOlderRecord(long start, long to) throws IOException {
+        try (Consumer consumer = cluster.consumer();
+                SourceRecords inFiles = new SourceRecords(start)) {
+            startAt(consumer, start);
+            while (consumer.position(partition) < to) {
+                List<ConsumerRecord> records = nextRecords(consumer);
+                if (!records.isEmpty()) {
+                    return records.getFirst().offset() < Math.min(to, inFiles.offset());
+                }
+            }
+            return false;
+        }
+    }
+
+    private void startAt(Consumer consumer, long offset) {
+        consumer.assign(partition);
+        consumer.seek(partition, offset);
+    }
+
+    /** Polls until the position has moved. The list is empty if it has only passed offsets without a record. */
+    private List<ConsumerRecord> nextRecords(Consumer consumer) {
+        long position = consumer.position(partition);
+        long deadlineNs = System.nanoTime() + READ_TIMEOUT_NS;
+        while (System.nanoTime() - deadlineNs < 0) {
+            List<ConsumerRecord> records = consumer.poll(POLL);
+            if (consumer.position(partition) > position) {
+                return records;
+            }
+        }
+        throw new LograftException(
+                ErrorCode.REQUEST_TIMED_OUT, "offset " + position + " of " + partition + " could not be read in time");
     }
 
     private static boolean isSame(DecodedRecord expected, ConsumerRecord record) {

@@ -270,7 +270,7 @@ final class KafkaImportCommand implements Callable<Integer> {
                     source.partitions().entrySet()) {
                 TopicPartition name = new TopicPartition(source.name(), partition.getKey());
                 PartitionImporter part = new PartitionImporter(
-                        cluster, name, partition.getValue(), !topic.hasOwnRecords(partition.getKey()), records);
+                        cluster, name, partition.getValue(), !topic.hasOlderRecords(partition.getKey()), records);
                 long from = topic.end(partition.getKey());
                 done.submit(() -> part.run(from, isIncomplete));
                 total += partition.getValue().best().recordCount();

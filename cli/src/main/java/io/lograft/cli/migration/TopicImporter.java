@@ -15,10 +15,12 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -35,8 +37,8 @@ final class TopicImporter {
     private final Lograft cluster;
     private final Admin admin;
     private final ImportSourceTopic source;
-    private final Map<String, String> options;
     private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private final Set<Integer> withOlderRecords = new HashSet<>();
     private final List<String> notes = new ArrayList<>();
     private final Map<String, String> refusedSettings = new TreeMap<>();
     /** Null where the cluster has no such topic. */
@@ -47,6 +49,7 @@ final class TopicImporter {
      */
     private final boolean isSameTopic;
 
+    private Map<String, String> options;
     private int partitionsDone;
 
     /**
@@ -116,6 +119,11 @@ final class TopicImporter {
         for (TopicPartition partition : both) {
             compare(partition, starts.get(partition), gaps);
         }
+        if (isSameTopic && !options.isEmpty() && source.partitions().keySet().stream().allMatch(this::isImported)) {
+            // The options are meant for the other topics in these directories, and could delete records of this one.
+            options = Map.of();
+            notes.add("topic " + source.name() + " has nothing to import, so --config does not change it");
+        }
         if (hasOwnSettings()) {
             noteOtherSettings();
         }
@@ -133,13 +141,21 @@ final class TopicImporter {
             notes.add(partition + " begins at offset " + start + " here: the records before it were deleted, and are"
                     + " not imported again");
         }
-        OptionalLong difference = start >= limit
-                ? OptionalLong.empty()
-                : new ImportedRecordVerifier(cluster, partition, records).firstDifference(start, limit, gaps);
+        ImportedRecordVerifier verifier = new ImportedRecordVerifier(cluster, partition, records);
+        OptionalLong difference = start >= limit ? OptionalLong.empty() : verifier.firstDifference(start, limit, gaps);
         if (difference.isPresent()) {
             throw refusal("has other records: partition " + partition.partition() + " differs from this Kafka at"
                     + " offset " + difference.getAsLong());
         }
+        long first = Math.min(end, records.firstOffset());
+        if (start < first && verifier.beginsWithOlderRecord(start, first)) {
+            withOlderRecords.add(partition.partition());
+            notes.add(partition + " keeps its records before offset " + first + ", which these files do not have");
+        }
+    }
+
+    private boolean isImported(int number) {
+        return isPresent(number) && end(number) >= source.partitions().get(number).endOffset();
     }
 
     private void noteOtherSettings() {
@@ -226,11 +242,11 @@ final class TopicImporter {
     }
 
     /**
-     * Returns true if the files are only a replica of a partition that the cluster has. Its older records must stay,
-     * because they may be in remote storage alone.
+     * Returns true if the partition has records from before the files begin. They may be the only copy, as in remote
+     * storage or from a mirror, so they must stay.
      */
-    boolean hasOwnRecords(int number) {
-        return isSameTopic && end(number) > 0;
+    boolean hasOlderRecords(int number) {
+        return withOlderRecords.contains(number);
     }
 
     /** Counts a fully imported partition, and returns true if it was the last one. */

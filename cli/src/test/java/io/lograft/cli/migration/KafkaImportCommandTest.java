@@ -33,11 +33,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source has ten batches of one record, from 1970. */
 @Timeout(60)
 class KafkaImportCommandTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Map<String, String> NO_RETENTION = Map.of("retention.ms", "-1");
 
     @TempDir
     Path kafka;
@@ -200,14 +203,14 @@ class KafkaImportCommandTest {
         }
     }
 
-    /** The files of a tiered partition begin later than the partition does, since its oldest records are only in the bucket. */
-    @Test
-    void theFilesOfAPartitionThatTheClusterHasDeleteNoneOfItsOlderRecords() throws IOException {
+    /** The files of a tiered partition begin later than the partition does. A mirror's copy has another topic id. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recordsThatAreOlderThanTheFilesStay(boolean isSameTopic) throws IOException {
         TopicPartition tiered = new TopicPartition("tiered", 0);
         try (Lograft client = Lograft.connect(cluster.bootstrap())) {
-            Map<String, String> forever = Map.of("retention.ms", "-1");
-            TopicListing topic = client.admin().createTopic(new NewTopic("tiered", 1, 1, forever));
-            writeLograftPartition("tiered-0", topic.id(), "uploaded");
+            TopicListing topic = client.admin().createTopic(new NewTopic("tiered", 1, 1, NO_RETENTION));
+            writeLograftPartition("tiered-0", isSameTopic ? topic.id() : new TopicId(7, 8), "uploaded");
             Files.write(kafka.resolve("tiered-0/00000000000000000001.log"), batch(1, "local"));
             assertThat(run("--topic", "tiered")).as(() -> printed).isZero();
 
@@ -215,6 +218,38 @@ class KafkaImportCommandTest {
             assertThat(run("--topic", "tiered")).as(() -> printed).isZero();
 
             assertThat(client.admin().beginningOffsets(List.of(tiered))).containsEntry(tiered, 0L);
+            assertThat(printed).contains("tiered-0 keeps its records before offset 1");
+        }
+    }
+
+    @Test
+    void aResumedImportDeletesTheWrittenRecordsThatAreBeforeTheSourcesStart() throws IOException {
+        TopicPartition grown = new TopicPartition("grown", 0);
+        try (Lograft client = Lograft.connect(cluster.bootstrap())) {
+            TopicListing topic = client.admin().createTopic(new NewTopic("grown", 1, 1, NO_RETENTION));
+            writeLograftPartition("grown-0", topic.id(), "deleted", "kept");
+            // This leaves what an import leaves that is killed after its last chunk.
+            assertThat(run("--topic", "grown")).as(() -> printed).isZero();
+
+            Files.writeString(kafka.resolve("log-start-offset-checkpoint"), "0\n1\ngrown 0 1\n");
+            assertThat(run("--topic", "grown")).as(() -> printed).isZero();
+
+            assertThat(client.admin().beginningOffsets(List.of(grown))).containsEntry(grown, 1L);
+        }
+    }
+
+    @Test
+    void aTopicOfTheClusterThatLacksNoRecordKeepsItsSettings() throws IOException {
+        try (Lograft client = Lograft.connect(cluster.bootstrap())) {
+            TopicListing topic = client.admin().createTopic(new NewTopic("ledger", 1, 1, NO_RETENTION));
+            writeLograftPartition("ledger-0", topic.id(), "entry");
+            assertThat(run("--topic", "ledger")).as(() -> printed).isZero();
+
+            assertThat(run("--config", "retention.ms=1000")).as(() -> printed).isZero();
+
+            assertThat(client.admin().describeTopics(List.of("ledger")).get(0).configs())
+                    .containsAllEntriesOf(NO_RETENTION);
+            assertThat(printed).contains("topic ledger has nothing to import, so --config does not change it");
         }
     }
 
@@ -229,9 +264,9 @@ class KafkaImportCommandTest {
         assertThat(printed).contains("has 1 partition here and 2 in Kafka");
     }
 
-    private void writeLograftPartition(String name, TopicId id, String value) throws IOException {
+    private void writeLograftPartition(String name, TopicId id, String... values) throws IOException {
         Path partition = Files.createDirectories(kafka.resolve(name));
-        Files.write(partition.resolve("00000000000000000000.log"), batch(0, value));
+        Files.write(partition.resolve("00000000000000000000.log"), batch(0, values));
         Files.writeString(partition.resolve("partition.metadata"), "topic_id: " + id + "\nflush_mode: commit\n");
     }
 
@@ -243,9 +278,11 @@ class KafkaImportCommandTest {
         };
     }
 
-    private static byte[] batch(long offset, String value) {
+    private static byte[] batch(long offset, String... values) {
         BatchBuilder builder = new BatchBuilder(1_000);
-        builder.append(1, null, value.getBytes(UTF_8));
+        for (String value : values) {
+            builder.append(1, null, value.getBytes(UTF_8));
+        }
         RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
         batch.assign(offset, 1);
         byte[] bytes = new byte[batch.sizeBytes()];
