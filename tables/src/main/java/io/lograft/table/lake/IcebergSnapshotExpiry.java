@@ -38,7 +38,7 @@ final class IcebergSnapshotExpiry {
     /** What a snapshot takes in the metadata beside its summary and its path, with its entry in the snapshot log. */
     private static final int SNAPSHOT_FIXED_BYTES = 250;
 
-    /** Snapshots are kept at least this long, because running queries may still read them. */
+    /** Snapshots are kept at least this long for running queries, unless the table's owner has set a shorter age. */
     private static final Duration AGE_MIN = Duration.ofHours(1);
 
     /** The names of so many files take about 35 MB. More files are deleted in several passes. */
@@ -153,37 +153,45 @@ final class IcebergSnapshotExpiry {
     private static long keptFromMs(Table table, Instant now) {
         long ageMs = PropertyUtil.propertyAsLong(
                 table.properties(), TableProperties.MAX_SNAPSHOT_AGE_MS, USUAL_AGE.toMillis());
-        if (ageMs != USUAL_AGE.toMillis()) {
-            // The table's owner has chosen an age.
-            return now.toEpochMilli() - ageMs;
-        }
         return keptFromMs(
                 StreamSupport.stream(table.snapshots().spliterator(), false)
                         .map(snapshot -> new Entry(snapshot.timestampMillis(), bytesOf(snapshot)))
                         .toList(),
-                now);
+                now,
+                Duration.ofMillis(ageMs));
     }
 
-    /** Returns the expiry cutoff for a table with the default snapshot age. */
-    static long keptFromMs(List<Entry> snapshots, Instant now) {
-        long keptFromMs = now.minus(USUAL_AGE).toEpochMilli();
+    /** Returns the time before which snapshots expire, for a table whose owner has set this age or left the usual one. */
+    static long keptFromMs(List<Entry> snapshots, Instant now, Duration age) {
+        long byAge = now.toEpochMilli() - age.toMillis();
+        if (age.compareTo(AGE_MIN) < 0) {
+            return byAge;
+        }
+        long wanted = age.equals(USUAL_AGE) ? Math.max(byAge, keptByBytesFromMs(snapshots)) : byAge;
+        return Math.min(wanted, keptForQueriesFromMs(snapshots, now));
+    }
+
+    private static long keptByBytesFromMs(List<Entry> snapshots) {
         long bytes = 0;
         for (Entry snapshot : snapshots.stream()
                 .sorted(Comparator.comparingLong(Entry::timeMs).reversed())
                 .toList()) {
             bytes += snapshot.bytes();
             if (bytes > SNAPSHOT_BYTES_MAX) {
-                keptFromMs = Math.max(keptFromMs, snapshot.timeMs() + 1);
+                return snapshot.timeMs() + 1;
             }
         }
+        return Long.MIN_VALUE;
+    }
+
+    private static long keptForQueriesFromMs(List<Entry> snapshots, Instant now) {
         // The snapshot that was current then may itself be much older, if the table is seldom written.
         long queriedSinceMs = now.minus(AGE_MIN).toEpochMilli();
-        long byQueries = snapshots.stream()
+        return snapshots.stream()
                 .mapToLong(Entry::timeMs)
                 .filter(timeMs -> timeMs <= queriedSinceMs)
                 .max()
                 .orElse(queriedSinceMs);
-        return Math.min(keptFromMs, byQueries);
     }
 
     /** Estimates what a snapshot takes in the JSON of the table's metadata. */

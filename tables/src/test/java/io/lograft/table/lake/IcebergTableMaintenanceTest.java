@@ -80,9 +80,26 @@ class IcebergTableMaintenanceTest {
                 .map(timeMs -> new IcebergSnapshotExpiry.Entry(timeMs, 1))
                 .toList();
 
-        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW)).isEqualTo(lastWeekMs);
-        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW.plus(Duration.ofHours(2))))
+        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW, IcebergSnapshotExpiry.USUAL_AGE))
+                .isEqualTo(lastWeekMs);
+        assertThat(IcebergSnapshotExpiry.keptFromMs(
+                        snapshots, NOW.plus(Duration.ofHours(2)), IcebergSnapshotExpiry.USUAL_AGE))
                 .isGreaterThan(lastWeekMs);
+    }
+
+    @Test
+    void aChosenAgeAlsoKeepsTheSnapshotThatHasJustBeenReplaced() {
+        long lastWeekMs = NOW.minus(Duration.ofDays(7)).toEpochMilli();
+        List<IcebergSnapshotExpiry.Entry> snapshots = Stream.of(lastWeekMs - 1, lastWeekMs, NOW.toEpochMilli())
+                .map(timeMs -> new IcebergSnapshotExpiry.Entry(timeMs, 1))
+                .toList();
+
+        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW, Duration.ofDays(2)))
+                .isEqualTo(lastWeekMs);
+        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW, Duration.ofDays(9)))
+                .isEqualTo(NOW.minus(Duration.ofDays(9)).toEpochMilli());
+        assertThat(IcebergSnapshotExpiry.keptFromMs(snapshots, NOW, Duration.ofMillis(1)))
+                .isEqualTo(NOW.toEpochMilli() - 1);
     }
 
     @Test
