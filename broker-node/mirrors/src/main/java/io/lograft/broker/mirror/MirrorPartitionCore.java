@@ -48,7 +48,7 @@ public final class MirrorPartitionCore {
     /** A source that throttles sends records in between. */
     private static final long THROTTLED_MS = 30_000;
 
-    /** Other partitions can fill an answer, so only empty answers for this long mean that the copy waits. */
+    /** A copy waits if its answers are empty for this long, even when no other partition comes before it. */
     private static final long EMPTY_ANSWERS_MS = 30_000;
 
     private static final String SENDS_NONE = "the source has more records, but sends none of this partition now";
@@ -119,10 +119,13 @@ public final class MirrorPartitionCore {
                 Check.that(nextRead().isPresent(), "a mirror sends a fetch that is not due");
                 isReading = true;
             }
-            case MirrorPartitionEvent.Fetched(MirrorFetchResult response) -> {
+            case MirrorPartitionEvent.Fetched(MirrorFetchResult response, boolean followsOtherRecords) -> {
                 isReading = false;
                 if (phase == Phase.CHECKING || phase == Phase.COPYING) {
                     onFetchResult(response, nowMs, effects);
+                    if (response instanceof MirrorFetchResult.Records && !followsOtherRecords) {
+                        reportEmptyAnswers(nowMs);
+                    }
                 }
             }
             case MirrorPartitionEvent.Appended(long next) -> {
@@ -301,11 +304,14 @@ public final class MirrorPartitionCore {
         followLogStart(effects);
     }
 
-    /** An earlier error stays, because it is more likely to name the cause. */
     private void trackEmptyAnswers(MirrorFetchResult.Records response, long fromOffset, long toOffset, long nowMs) {
         boolean isEmpty = toOffset <= fromOffset && fromOffset < response.lastStableOffset();
         emptySinceMs = isEmpty ? Math.min(emptySinceMs, nowMs) : NEVER;
-        if (isEmpty && nowMs - emptySinceMs >= EMPTY_ANSWERS_MS && lastError.isEmpty()) {
+    }
+
+    /** An earlier error stays, because it is more likely to name the cause. */
+    private void reportEmptyAnswers(long nowMs) {
+        if (emptySinceMs != NEVER && nowMs - emptySinceMs >= EMPTY_ANSWERS_MS && lastError.isEmpty()) {
             lastError = SENDS_NONE;
         }
     }

@@ -23,7 +23,12 @@ public sealed interface MirrorPartitionEvent {
     /** The requested fetch is in flight. */
     record ReadSent() implements MirrorPartitionEvent {}
 
-    record Fetched(MirrorFetchResult result) implements MirrorPartitionEvent {}
+    /**
+     * The source has answered the fetch.
+     *
+     * @param followsOtherRecords a partition earlier in the request got records, which may have filled the answer
+     */
+    record Fetched(MirrorFetchResult result, boolean followsOtherRecords) implements MirrorPartitionEvent {}
 
     /** An append is committed. */
     record Appended(long nextOffset) implements MirrorPartitionEvent {}

@@ -75,7 +75,7 @@ class MirrorPartitionCoreTest {
         copy.pass(5_000);
 
         copy.on(new MirrorPartitionEvent.ReadSent());
-        copy.on(new MirrorPartitionEvent.Fetched(new MirrorFetchResult.Throttled()));
+        copy.on(new MirrorPartitionEvent.Fetched(new MirrorFetchResult.Throttled(), false));
 
         assertThat(copy.core().phase()).isEqualTo(MirrorPartitionCore.Phase.COPYING);
         assertThat(copy.core().nextRead().orElseThrow().offset()).isEqualTo(3);
@@ -85,9 +85,14 @@ class MirrorPartitionCoreTest {
 
     /** Answers the next fetch without records, although the source has committed up to this offset. */
     private void answerEmpty(long endOffset) {
+        answerEmpty(endOffset, false);
+    }
+
+    private void answerEmpty(long endOffset, boolean followsOtherRecords) {
         copy.on(new MirrorPartitionEvent.ReadSent());
         copy.on(new MirrorPartitionEvent.Fetched(
-                new MirrorFetchResult.Records(ByteBuffer.allocate(0), List.of(), 0, endOffset, endOffset)));
+                new MirrorFetchResult.Records(ByteBuffer.allocate(0), List.of(), 0, endOffset, endOffset),
+                followsOtherRecords));
     }
 
     @Test
@@ -131,6 +136,20 @@ class MirrorPartitionCoreTest {
         source.write(3, Compression.NONE);
         answerEmpty(6);
         assertThat(copy.core().lastError()).isEmpty();
+    }
+
+    @Test
+    void aCopyIsNotStalledWhileOtherPartitionsHaveTheirTurn() {
+        copy.settle();
+        source.write(3, Compression.NONE);
+
+        answerEmpty(3, true);
+        copy.pass(600_000);
+        answerEmpty(3, true);
+        assertThat(copy.core().lastError()).isEmpty();
+
+        answerEmpty(3, false);
+        assertThat(copy.core().lastError()).contains("sends none");
     }
 
     @Test
@@ -272,7 +291,7 @@ class MirrorPartitionCoreTest {
         source.write(2, Compression.NONE);
         copy.settle();
         copy.on(new MirrorPartitionEvent.ReadSent());
-        copy.on(new MirrorPartitionEvent.Fetched(new MirrorFetchResult.OutOfRange(0)));
+        copy.on(new MirrorPartitionEvent.Fetched(new MirrorFetchResult.OutOfRange(0), false));
         source.write(2, Compression.NONE);
         copy.settle();
 

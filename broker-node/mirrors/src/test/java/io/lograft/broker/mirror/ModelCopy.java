@@ -54,7 +54,7 @@ final class ModelCopy {
         open();
         copy.nextRead().ifPresent(place -> {
             on(new MirrorPartitionEvent.ReadSent());
-            on(new MirrorPartitionEvent.Fetched(source.fetch(place, batchCount)));
+            on(new MirrorPartitionEvent.Fetched(source.fetch(place, batchCount), false));
         });
         if (copy.hasNewerTime(storedAtMs.map(atMs -> nowMs - atMs), nowMs)) {
             storedAtMs = Optional.of(nowMs - copy.lag().incompleteMillis(nowMs));

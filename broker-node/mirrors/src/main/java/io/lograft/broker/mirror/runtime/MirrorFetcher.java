@@ -300,8 +300,12 @@ final class MirrorFetcher implements MirrorLoop.Work {
                                     .mapToLong(MirrorFetchResult::sizeBytes)
                                     .sum(),
                             nowMs());
-                    fetching.forEach(
-                            copy -> onFetchResult(copy, results.get(copy.key().name())));
+                    boolean followsOtherRecords = false;
+                    for (MirrorPartitionRuntime copy : fetching) {
+                        MirrorFetchResult result = results.get(copy.key().name());
+                        onFetchResult(copy, result, followsOtherRecords);
+                        followsOtherRecords |= result.sizeBytes() > 0;
+                    }
                 }));
     }
 
@@ -316,8 +320,8 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 position.lastEpoch());
     }
 
-    private void onFetchResult(MirrorPartitionRuntime copy, MirrorFetchResult response) {
-        copy.onFetchResult(response);
+    private void onFetchResult(MirrorPartitionRuntime copy, MirrorFetchResult response, boolean followsOtherRecords) {
+        copy.onFetchResult(response, followsOtherRecords);
         if (response instanceof MirrorFetchResult.Records records) {
             if (rate > 0) {
                 long pauseNs = throttle.moved(records.bytes().remaining(), TimeUnit.MILLISECONDS.toNanos(nowMs()));

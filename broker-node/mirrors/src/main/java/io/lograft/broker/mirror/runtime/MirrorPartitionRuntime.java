@@ -89,11 +89,11 @@ final class MirrorPartitionRuntime {
         return servedAtMs;
     }
 
-    void onFetchResult(MirrorFetchResult response) {
+    void onFetchResult(MirrorFetchResult response, boolean followsOtherRecords) {
         if (response.sizeBytes() > 0) {
             servedAtMs = context.clock().nowMs();
         }
-        on(new MirrorPartitionEvent.Fetched(response));
+        on(new MirrorPartitionEvent.Fetched(response, followsOtherRecords));
     }
 
     SourceClusterMetadata.Leader leader() {
