@@ -119,7 +119,9 @@ final class TopicImporter {
         for (TopicPartition partition : both) {
             compare(partition, starts.get(partition), gaps);
         }
-        if (isSameTopic && !options.isEmpty() && source.partitions().keySet().stream().allMatch(this::isImported)) {
+        if (isSameTopic
+                && !options.isEmpty()
+                && source.partitions().keySet().stream().allMatch(this::isImported)) {
             // The options are meant for the other topics in these directories, and could delete records of this one.
             options = Map.of();
             notes.add("topic " + source.name() + " has nothing to import, so --config does not change it");
@@ -155,7 +157,8 @@ final class TopicImporter {
     }
 
     private boolean isImported(int number) {
-        return isPresent(number) && end(number) >= source.partitions().get(number).endOffset();
+        return isPresent(number)
+                && end(number) >= source.partitions().get(number).endOffset();
     }
 
     private void noteOtherSettings() {
