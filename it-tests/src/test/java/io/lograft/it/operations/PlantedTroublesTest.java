@@ -202,12 +202,13 @@ class PlantedTroublesTest {
         assertThat(documented)
                 .containsAll(names)
                 .filteredOn(name -> !names.contains(name))
-                .as("metrics that need a mirror, schema validation or security")
+                .as("metrics that need a mirror, schema validation, a skipped record or security")
                 .containsExactlyInAnyOrder(
                         "lograft_mirror_failed_partitions",
                         "lograft_mirror_lag_records",
                         "lograft_mirror_lag_seconds",
                         "lograft_mirror_sync_age_seconds",
+                        "lograft_rest_skipped_records",
                         "lograft_sasl_plaintext_connections",
                         "lograft_user_certificate_expiry_seconds",
                         "lograft_schema_invalid_records");
