@@ -24,8 +24,7 @@ class ThreadPool:
         self._threads: list[threading.Thread] = []
         self._idle = threading.Semaphore(0)
         self._calls: _Calls = queue.SimpleQueue()
-        self._end = weakref.finalize(self, self._calls.put, None)
-        self._end.atexit = False
+        weakref.finalize(self, self._calls.put, None).atexit = False
 
     def submit(self, call: Callable[[], _T]) -> Future[_T]:
         if not self._idle.acquire(blocking=False) and len(self._threads) < self._size:
@@ -39,7 +38,8 @@ class ThreadPool:
 
     def finish(self) -> None:
         """Lets the threads end after the submitted calls. That also happens if the pool is garbage collected."""
-        self._end()
+        # The finalizer cannot do this, because it does nothing in an application's exit hook.
+        self._calls.put(None)
 
     def close(self) -> None:
         """Finishes, and waits for the threads."""

@@ -95,6 +95,18 @@ class EndingTest(unittest.IsolatedAsyncioTestCase):
         """
         self.assertEqual(output_of(program), "")
 
+    def test_an_exit_hook_can_stop_a_worker_and_wait_for_it(self):
+        program = """if True:
+            import atexit
+            atexit.register(lambda: (stopped.stop(), thread.join(30), print(thread.is_alive())))
+            from test_ending import *
+            stopped, handled = worker(), threading.Event()
+            thread = threading.Thread(target=stopped.process, args=(lambda _: handled.set(),), daemon=True)
+            thread.start()
+            handled.wait()
+        """
+        self.assertEqual(output_of(program), "False\n")
+
 
 def output_of(program):
     command = [sys.executable, "-B", "-c", program]
