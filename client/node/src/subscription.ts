@@ -113,7 +113,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
       const records = [];
       const began = performance.now();
       for (const record of batch) records.push(...[...(await results(record))].map(toWire));
-      count = recordsPerTransaction(batch.length, performance.now() - began);
+      count = recordsPerTransaction(count, batch.length, performance.now() - began);
       await this.#transact({ transactionalId, group, commits, records });
     }
   }
@@ -298,6 +298,6 @@ export class Subscription implements AsyncIterable<LogRecord> {
  * and joins again, which would make the next member release too late. The count grows only step by step, because a few
  * fast records say little about the next ones.
  */
-function recordsPerTransaction(handled: number, elapsedMs: number): number {
-  return Math.max(1, Math.min(2 * handled, Math.floor((handled * TRANSFORM_MS) / elapsedMs)));
+export function recordsPerTransaction(before: number, handled: number, elapsedMs: number): number {
+  return Math.max(1, Math.min(Math.max(before, 2 * handled), Math.floor((handled * TRANSFORM_MS) / elapsedMs)));
 }

@@ -3,7 +3,7 @@ const { test } = require("node:test");
 const { GrowingCredit } = require("../dist/credit");
 const { LograftError } = require("../dist/errors");
 const { Reading } = require("../dist/reading");
-const { Subscription } = require("../dist/subscription");
+const { recordsPerTransaction, Subscription } = require("../dist/subscription");
 const { described, scriptedConnection } = require("./fakes");
 
 const PARTITION = { topic: "orders", partition: 0 };
@@ -179,6 +179,10 @@ test("transform takes few records for a slow function, so that it can release pa
 
 test("transform grows step by step to maxRecords for a fast function", async (context) => {
   assert.deepEqual(await transactionSizes(context, 0), [1, 2, 4, 6, 2]);
+});
+
+test("a short and fast batch does not shrink the next transaction", () => {
+  assert.equal(recordsPerTransaction(500, 1, 1), 500);
 });
 
 test("transform goes on after one of its topics is deleted", async () => {

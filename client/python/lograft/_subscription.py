@@ -85,7 +85,7 @@ class Subscription:
                 )
                 began = time.monotonic()
                 add_messages(request, (message for record in records for message in function(record)))
-                count = min(_records_per_transaction(len(records), time.monotonic() - began), max_records)
+                count = min(_records_per_transaction(count, len(records), time.monotonic() - began), max_records)
                 self._transact(request)
         finally:
             self.close()
@@ -227,10 +227,10 @@ class Subscription:
         self._deferred.clear()
 
 
-def _records_per_transaction(handled: int, seconds: float) -> int:
+def _records_per_transaction(before: int, handled: int, seconds: float) -> int:
     """Keeps transactions short, because partitions are released only between them.
 
     A member that releases too late is fenced and joins again, which would make the next member release too late.
     The count grows only step by step, because a few fast records say little about the next ones.
     """
-    return max(1, min(2 * handled, int(handled * _TRANSFORM_SECONDS / max(seconds, 1e-9))))
+    return max(1, min(max(before, 2 * handled), int(handled * _TRANSFORM_SECONDS / max(seconds, 1e-9))))
