@@ -119,9 +119,8 @@ final class TopicImporter {
         for (TopicPartition partition : both) {
             compare(partition, starts.get(partition), gaps);
         }
-        if (isSameTopic
-                && !options.isEmpty()
-                && source.partitions().keySet().stream().allMatch(this::isImported)) {
+        boolean hasRecordsOfItsOwn = isSameTopic || !withOlderRecords.isEmpty();
+        if (hasRecordsOfItsOwn && hasOwnSettings() && !options.isEmpty() && isAllImported()) {
             // The options are meant for the other topics in these directories, and could delete records of this one.
             options = Map.of();
             notes.add("topic " + source.name() + " has nothing to import, so --config does not change it");
@@ -156,9 +155,9 @@ final class TopicImporter {
         }
     }
 
-    private boolean isImported(int number) {
-        return isPresent(number)
-                && end(number) >= source.partitions().get(number).endOffset();
+    private boolean isAllImported() {
+        return source.partitions().entrySet().stream()
+                .allMatch(partition -> end(partition.getKey()) >= partition.getValue().endOffset());
     }
 
     private void noteOtherSettings() {
