@@ -118,11 +118,26 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
     private CompletableFuture<Void> sweepCluster(String clusterId) {
         return deleteBelow(BackupObjectKeys.ofCluster(clusterId))
                 .thenCompose(done -> deleteBelow(RestoreNumberAllocator.prefix(clusterId)))
-                .thenCompose(done -> deleteBelow(BucketLeaseKey.prefix(clusterId)))
+                .thenCompose(done -> deleteLeases(clusterId))
                 .thenCompose(done -> context.bucket()
                         .eachListing(
                                 clusterId,
                                 (id, keys) -> sweepPartition(id, keys).thenCompose(swept -> pause())));
+    }
+
+    /**
+     * A lease that names a source stays. It tells other clusters that this one goes back to that source too, and may
+     * need its objects.
+     */
+    private CompletableFuture<Void> deleteLeases(String clusterId) {
+        return context.bucket()
+                .store()
+                .listAll(BucketLeaseKey.prefix(clusterId))
+                .thenCompose(keys -> delete(keys.stream()
+                        .map(ObjectStore.Listed::key)
+                        .filter(key -> BucketLeaseKey.parse(key)
+                                .map(lease -> lease.source().isEmpty())
+                                .orElse(true))));
     }
 
     private CompletableFuture<Void> pause() {

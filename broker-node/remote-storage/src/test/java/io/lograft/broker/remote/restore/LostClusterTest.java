@@ -17,6 +17,7 @@ import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
@@ -637,6 +638,18 @@ final class LostClusterTest {
         second.deleteTopic();
         second.pass(60_000);
         assertThat(keys(second, "cluster/", "")).isEmpty();
+    }
+
+    @Test
+    void aTakeOverKeepsTheLeasesThatLeadToAnEarlierCluster() {
+        run(from(URL).setTakeOver(true));
+        String link = new BucketLeaseKey("cluster", 1, RestoreRig.SELF, 1, "process", "earlier").key();
+        String other = new BucketLeaseKey("cluster", 2, RestoreRig.SELF, 1, "process", "").key();
+        second.store.objects.putAll(Map.of(link, new byte[1], other, new byte[1]));
+
+        sweepAfterTheTakeOver();
+
+        assertThat(keys(second, BucketLeaseKey.prefix("cluster"), "")).containsExactly(link);
     }
 
     @Test
