@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * ones. Only a reader's failure causes a search. Owned by: its {@link RemoteLogStateMachine}.
  *
  * <p>The start rises only as far as the former cluster's own manifest shows the objects as deleted, because a missing
- * one may come back. It does not rise after a take-over, or while deletions are paused.
+ * one may come back. It does not rise while deletions are paused.
  */
 final class InheritedObjectTracker {
     /** A search finds nothing if the lost object is not among the oldest, and its readers go on reporting it. */

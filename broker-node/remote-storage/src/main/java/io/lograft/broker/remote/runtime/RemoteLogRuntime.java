@@ -276,10 +276,9 @@ final class RemoteLogRuntime {
                 });
     }
 
-    /** After a take-over, no other cluster deletes objects. A missing one is then a loss, which an operator may undo. */
     private CompletableFuture<Long> findFirstObject(RemoteLogEffect.FindFirstObject find) {
         var remote = context.image().get().remote();
-        if (remote.origin().isEmpty() || !remote.takenOver().isEmpty()) {
+        if (remote.origin().isEmpty()) {
             return CompletableFuture.completedFuture(0L);
         }
         return new FirstObjectFinder(context.store(), find)

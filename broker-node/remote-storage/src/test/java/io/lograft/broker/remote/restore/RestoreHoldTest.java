@@ -62,6 +62,7 @@ final class RestoreHoldTest {
     private static final long DAY_MS = 86_400_000;
 
     private Cluster cluster = new Cluster();
+    private boolean takesOver;
 
     /** A broker whose only restore points are the first one and those that the test takes. */
     private static final class Cluster {
@@ -175,7 +176,8 @@ final class RestoreHoldTest {
                 coordinators,
                 (saved, jumps) -> completedFuture(null));
         RestoreClusterRequest.Builder request = RestoreClusterRequest.newBuilder()
-                .setUrl(URL + "/" + lost.broker.image().clusterId());
+                .setUrl(URL + "/" + lost.broker.image().clusterId())
+                .setTakeOver(takesOver);
         ClusterRestore.Access access = entries -> completedFuture(MetadataCommandReply.OK);
         List<String> planned =
                 RestoreRig.outcome(fresh, restore.run(request.build(), access)).getNotesList();
@@ -315,6 +317,17 @@ final class RestoreHoldTest {
 
         assertThat(start()).isEqualTo(first);
         assertThat(broker().readFrom(first)).isEqualTo(range(first, 800));
+    }
+
+    @Test
+    void whatTheOriginalHasDeletedIsSkippedAfterATakeOverToo() {
+        takesOver = true;
+        long first = deleteBelow(restoreWithUnreadRecords(100), 25);
+        assertThat(broker().image().remote().takenOver()).isNotEmpty();
+
+        readRepeatedly();
+
+        assertThat(start()).isEqualTo(first);
     }
 
     @Test
