@@ -157,7 +157,8 @@ final class TopicImporter {
 
     private boolean isAllImported() {
         return source.partitions().entrySet().stream()
-                .allMatch(partition -> end(partition.getKey()) >= partition.getValue().endOffset());
+                .allMatch(partition ->
+                        end(partition.getKey()) >= partition.getValue().endOffset());
     }
 
     private void noteOtherSettings() {

@@ -215,7 +215,9 @@ class KafkaImportCommandTest {
             assertThat(run("--topic", "tiered")).as(() -> printed).isZero();
 
             Files.delete(kafka.resolve("tiered-0/00000000000000000000.log"));
-            assertThat(run("--topic", "tiered", "--config", "retention.ms=1000")).as(() -> printed).isZero();
+            assertThat(run("--topic", "tiered", "--config", "retention.ms=1000"))
+                    .as(() -> printed)
+                    .isZero();
 
             assertThat(client.admin().beginningOffsets(List.of(tiered))).containsEntry(tiered, 0L);
             assertThat(printed).contains("tiered-0 keeps its records before offset 1", "--config does not change it");
