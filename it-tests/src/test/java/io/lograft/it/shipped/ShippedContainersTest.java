@@ -109,6 +109,7 @@ class ShippedContainersTest {
                 "KAFKA_ADVERTISED_HOST=renamed.test docker compose -f docker/docker-compose.yml run --rm certificates");
         assertThat(host.run("docker exec " + container(1) + " keytool -printcert -file security/tls.crt"))
                 .contains("DNSName: renamed.test");
+        host.run("until bin/lograft --security security cluster health --probe; do sleep 2; done");
     }
 
     @Test
