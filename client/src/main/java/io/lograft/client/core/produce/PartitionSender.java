@@ -224,7 +224,7 @@ public final class PartitionSender {
         ErrorCode code = event.failure().code();
         boolean isFirst = batch == unacknowledged.peek();
         batch.lastRefusal = event.failure();
-        markEarlierUncertain(batch);
+        markOthersUncertain(batch);
         if (code == ErrorCode.DUPLICATE_SEQUENCE) {
             onAcknowledged(
                     new PartitionSenderEvent.Acknowledged(batch, ProducerBatchAck.withoutOffset(partition)), effects);
@@ -254,12 +254,13 @@ public final class PartitionSender {
     }
 
     /**
-     * Marks the earlier outstanding batches as uncertain. A rejection can overtake their acknowledgements, which wait
-     * for replicas.
+     * Marks the outstanding batches that may be written although this one is rejected. A rejection can overtake the
+     * acknowledgements of earlier batches, which wait for replicas. Later batches leave no sequence gap if an earlier
+     * copy of the rejected one was written.
      */
-    private void markEarlierUncertain(ProducerBatch refused) {
+    private void markOthersUncertain(ProducerBatch refused) {
         for (ProducerBatch batch : unacknowledged) {
-            if (batch == refused) {
+            if (batch == refused && !refused.isUncertain) {
                 return;
             }
             batch.isUncertain |= batch.isOutstanding;

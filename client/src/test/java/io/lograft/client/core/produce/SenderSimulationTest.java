@@ -18,6 +18,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The sender against a partition that checks sequences, in virtual time, with a network that delays, loses and breaks,
@@ -41,6 +43,13 @@ class SenderSimulationTest {
                     .as("the faults leave enough to check")
                     .isGreaterThan((int) seeds.count() * RECORDS / 3);
         }
+    }
+
+    /** In these runs, the copy of a written batch is refused, the next batch is written, and its own copy is refused for good. */
+    @ParameterizedTest
+    @ValueSource(longs = {1798882772219L, 1798882902066L})
+    void aBatchBehindARefusedCopyIsNotWrittenTwice(long seed) {
+        assertThat(new World(seed).run()).isPositive();
     }
 
     /** A copy of a batch on its way to a broker. */
