@@ -312,7 +312,7 @@ final class SimulatedCluster {
     private void round() {
         ClusterBalancer.Round round = balancer.decide(mistake.shown(image), List.copyOf(voters), settings, nowMs);
         status = round.status();
-        checkExplained();
+        checkExplained(round.effects());
         if (mistake == BalanceMistake.MAINTENANCE_STOPS_EVERYTHING
                 && image.brokers().values().stream()
                         .anyMatch(broker -> broker.healing().maintenanceUntilMs() > nowMs)) {
@@ -403,8 +403,16 @@ final class SimulatedCluster {
         }
     }
 
-    private void checkExplained() {
+    private void checkExplained(List<BalanceEffect> effects) {
         Set<String> told = new HashSet<>();
+        // What a partition needs after its move is cancelled is planned in the next round.
+        for (BalanceEffect effect : effects) {
+            if (effect instanceof BalanceEffect.Submit(MetadataCommand.MoveReplicas(List<PlannedMove> planned))) {
+                planned.stream()
+                        .filter(move -> move.target().isEmpty())
+                        .forEach(move -> told.add(image.nameOf(move.partition())));
+            }
+        }
         status.moves().forEach(move -> told.add(move.partition().toString()));
         if (mistake != BalanceMistake.HOLDUPS_ARE_NOT_TOLD) {
             status.blocked().values().forEach(names -> names.forEach(name -> told.add(name.toString())));
