@@ -50,11 +50,12 @@ final class CommittedRecords {
     /** Takes a replica's new high watermark or role. */
     void changed(ReplicaRuntime replica, ObservedDisk disk) {
         ReplicaReadBounds view = replica.view();
-        if (!view.isLeader() || view.leaderEpoch() < newestEpoch) {
+        if (!view.isLeader()) {
             return;
         }
-        newestEpoch = view.leaderEpoch();
-        if (replica.log().logEndOffset() < end) {
+        // A former leader may still commit what its successor has acknowledged before the election.
+        newestEpoch = Math.max(newestEpoch, view.leaderEpoch());
+        if (view.leaderEpoch() == newestEpoch && replica.log().logEndOffset() < end) {
             throw Invariant.P6.broken(
                     disk + " leads with log end " + replica.log().logEndOffset() + ", but " + end + " is committed");
         }
