@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.ReplicaHealthLevel;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -38,7 +39,8 @@ public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
         if (kept.contains(leader()) && !fitness(leader()).isWorseThan(ReplicaHealthLevel.ON_PROBATION)) {
             return draft.build();
         }
-        List<BrokerId> eligible = new LeaderAndIsrSelector(image).successors(draft, draft.eligible(), leader());
+        LeaderAndIsrSelector selector = new LeaderAndIsrSelector(image);
+        List<BrokerId> eligible = selector.successors(draft, draft.eligible(), leader());
         BrokerId fittest = fittestFirst(Stream.concat(kept.stream(), eligible.stream()))
                 .findFirst()
                 .orElseThrow();
@@ -47,6 +49,10 @@ public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
         }
         if (!partition.isLedBy(fittest)) {
             draft.electLeader(fittest);
+        }
+        if (!kept.contains(fittest) && image.supports(Feature.SLOW_BROKERS)) {
+            // The replica that has joined the ISR may be all that a reassignment has waited for.
+            selector.finishReassignment(draft);
         }
         return draft.build();
     }

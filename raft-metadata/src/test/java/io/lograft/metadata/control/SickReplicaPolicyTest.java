@@ -7,6 +7,8 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Kind;
 import io.lograft.metadata.command.HealthVerdict.Stage;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -76,6 +78,20 @@ final class SickReplicaPolicyTest {
         world.start(2);
         assertThat(world.partition(id).leader()).isEqualTo(2);
         assertThat(world.partition(id).eligible()).isEqualTo(ids(1, 3));
+    }
+
+    @Test
+    void aReassignmentEndsWhenItsTargetReplacesASickLeader() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        world.fence(2, 3);
+        world.submit(new MetadataCommand.ReassignPartitions(List.of(new PartitionTarget(id, ids(2))), 0, false));
+        judge(1, Kind.HUNG_DISK, Stage.EXCLUDED);
+        assertThat(world.partition(id).reassignment()).isPresent();
+
+        world.start(2);
+
+        assertThat(world.partition(id).replicaIds()).isEqualTo(ids(2));
+        assertThat(world.partition(id).reassignment()).isEmpty();
     }
 
     @Test
