@@ -156,9 +156,11 @@ final class TopicImporter {
     }
 
     private boolean isAllImported() {
-        return source.partitions().entrySet().stream()
-                .allMatch(partition ->
-                        end(partition.getKey()) >= partition.getValue().endOffset());
+        return source.partitions().keySet().stream().allMatch(this::isImported);
+    }
+
+    private boolean isImported(int number) {
+        return end(number) >= source.partitions().get(number).endOffset();
     }
 
     private void noteOtherSettings() {
@@ -194,7 +196,7 @@ final class TopicImporter {
         for (Map.Entry<Integer, ImportSourcePartition> partition :
                 source.partitions().entrySet()) {
             ImportSourcePartition records = partition.getValue();
-            boolean isDone = hasOwnSettings() && end(partition.getKey()) >= records.endOffset();
+            boolean isDone = hasOwnSettings() && isImported(partition.getKey());
             if (!isDone && records.best().recordCount() > 0) {
                 Optional<String> loss = retention.unintendedLoss(records.firstTime(), records.sizeBytes(), now);
                 if (loss.isPresent()) {
