@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -130,14 +131,11 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
      * need its objects.
      */
     private CompletableFuture<Void> deleteLeases(String clusterId) {
-        return context.bucket()
-                .store()
-                .listAll(BucketLeaseKey.prefix(clusterId))
-                .thenCompose(keys -> delete(keys.stream()
-                        .map(ObjectStore.Listed::key)
-                        .filter(key -> BucketLeaseKey.parse(key)
-                                .map(lease -> lease.source().isEmpty())
-                                .orElse(true))));
+        return deleteBelow(
+                BucketLeaseKey.prefix(clusterId),
+                key -> BucketLeaseKey.parse(key)
+                        .map(lease -> lease.source().isEmpty())
+                        .orElse(true));
     }
 
     private CompletableFuture<Void> pause() {
@@ -196,9 +194,14 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
     }
 
     private CompletableFuture<Void> deleteBelow(String prefix) {
+        return deleteBelow(prefix, key -> true);
+    }
+
+    private CompletableFuture<Void> deleteBelow(String prefix, Predicate<String> isObsolete) {
         return context.bucket()
                 .store()
                 .listAll(prefix)
-                .thenCompose(keys -> delete(keys.stream().map(ObjectStore.Listed::key)));
+                .thenCompose(keys ->
+                        delete(keys.stream().map(ObjectStore.Listed::key).filter(isObsolete)));
     }
 }
