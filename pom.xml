@@ -104,7 +104,11 @@
          The first three profiles select other tests. -->
     <unit.tags>any()|none()</unit.tags>
     <process.tags>quick</process.tags>
-    <tests.excluded>slow,programs,${tests.demanding}</tests.excluded>
+    <tests.excluded>slow,long,programs,${tests.unchecked},${tests.demanding}</tests.excluded>
+    <!-- The architecture rules run with the other checks. -->
+    <tests.unchecked>lint</tests.unchecked>
+    <!-- In the quick run, a seeded test has one seed. -->
+    <tests.quick>true</tests.quick>
     <tests.tags>${unit.tags}</tests.tags>
     <skipTests>false</skipTests>
     <unit.skip>${skipTests}</unit.skip>
@@ -292,6 +296,7 @@
           <skipTests>${tests.skip}</skipTests>
           <groups>${tests.tags}</groups>
           <excludedGroups>${tests.excluded}</excludedGroups>
+          <systemPropertyVariables><tests.quick>${tests.quick}</tests.quick></systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
@@ -305,6 +310,7 @@
       <properties>
         <process.tags>any()|none()</process.tags>
         <tests.excluded>none</tests.excluded>
+        <tests.quick>false</tests.quick>
       </properties>
     </profile>
     <!-- -Dtests.all=true adds the long tests, and gives all tests their full size. -->
@@ -314,6 +320,7 @@
       <properties>
         <process.tags>any()|none()</process.tags>
         <tests.excluded>${tests.demanding}</tests.excluded>
+        <tests.quick>false</tests.quick>
       </properties>
     </profile>
     <!-- bin/test hunt: the tests in which another seed may find another fault. -->
@@ -323,12 +330,14 @@
         <unit.tags>seeded</unit.tags>
         <process.tags>seeded</process.tags>
         <tests.excluded>programs,${tests.demanding}</tests.excluded>
+        <tests.quick>false</tests.quick>
       </properties>
     </profile>
-    <!-- bin/test lint: compiler warnings, Error Prone, format and style. They take several times as long as the
-         compiler alone, so a user's build goes without. -->
+    <!-- bin/test lint: compiler warnings, Error Prone, architecture rules, format and style. They take several times as long
+         as the compiler alone, so a user's build goes without. -->
     <profile>
       <id>checks</id>
+      <properties><tests.unchecked>none</tests.unchecked></properties>
       <build>
         <plugins>
           <plugin>

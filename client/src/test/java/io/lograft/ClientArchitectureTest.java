@@ -8,12 +8,14 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
 import java.util.ServiceLoader;
 
 /** What the packages of the client may use: {@code client → client.core, client.transport → proto}. */
+@ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.client", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ClientArchitectureTest {
 

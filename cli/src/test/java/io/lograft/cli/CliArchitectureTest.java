@@ -7,12 +7,14 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.lograft.metadata.command.Feature;
 import java.util.ServiceLoader;
 
 /** What the packages of the command line may use: {@code cli → broker-node → client → proto}. */
+@ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report";

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -55,6 +56,7 @@ class CommandSurroundingsTest {
     }
 
     @Test
+    @Tag("slow")
     void aGroupReadsAgainWhatCouldNotBePrinted() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertThat(run(out, "produce", "orders")).isZero();

@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** What the documents and the help tell people to type is understood. */
+@Tag("lint")
 class DocumentedCommandsTest {
     private static final Path ROOT = Path.of("..");
     /** A block of shell commands. */

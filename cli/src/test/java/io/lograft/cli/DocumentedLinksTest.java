@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every link in a Markdown file, and every page of the manual that any other file names, leads to a file and a heading. */
+@Tag("lint")
 class DocumentedLinksTest {
     /** Build output, installed packages, a local cluster, and the test data of released versions. */
     private static final Set<String> IGNORED = Set.of("target", "node_modules", "data", "released", "golden");

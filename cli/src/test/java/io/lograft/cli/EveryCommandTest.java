@@ -283,6 +283,7 @@ class EveryCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void noCommandIsLeftOut() {
         Set<String> all = new TreeSet<>();
         Main.nouns().forEach((noun, command) -> addVerbs(noun, new CommandLine(command.get()), all));
@@ -303,6 +304,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("slow")
     void doesItsWork(Row row) throws Exception {
         assertThat(run(row, input(), null, null)).as(err).isEqualTo(row.status);
         assertThat(row.status == 0 ? out : err).contains(row.text.replace("DIR", directory.toString()));
@@ -311,6 +313,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("slow")
     void printsJson(Row row) throws Exception {
         String[] json = row.line.endsWith(" json") ? new String[0] : new String[] {"-o", "json"};
         assertThat(run(row, input(), null, null, json)).isEqualTo(row.status);

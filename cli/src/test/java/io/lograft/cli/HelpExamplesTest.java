@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ class HelpExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void eachCommandHasAnExampleThatItUnderstands() {
         assertThat(verbs(Main.parse())).hasSizeGreaterThan(50).allSatisfy(command -> {
             Matcher example = Pattern.compile(command.qualifiedName() + "[^\n<>|);']*")
@@ -39,6 +41,7 @@ class HelpExamplesTest {
             partition reassign cancel --topic=orders:3  | partition reassign cancel --topic=orders --partition 3
             group reset-offsets team:1 --topic orders:3 | group reset-offsets team:1 --topic orders:3
             """)
+    @Tag("slow")
     void onePartitionIsNamedAlikeInAllCommands(String typed, String meant) {
         assertThat(String.join(" ", KafkaOptionAliases.translate(typed.split(" ", -1), Main.parse())))
                 .isEqualTo(meant);

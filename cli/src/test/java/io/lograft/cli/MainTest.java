@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,6 +97,7 @@ class MainTest {
                 "quickstart /                     | FILE / cannot be read: Is a directory",
                 "quickstart /no/file              | FILE /no/file cannot be read: no such file: /no/file"
             })
+    @Tag("slow")
     void wrongUsageIsNamedWithWhatMayHaveBeenMeant(String line, String message) {
         assertThat(run(line.isEmpty() ? new String[0] : line.split(" ", -1))).isEqualTo(2);
         assertThat(err.toString(StandardCharsets.UTF_8).lines().findFirst()).contains("error: USAGE: " + message);
@@ -113,6 +115,7 @@ class MainTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"help", "help topic", "help topic create", "help produce"})
+    @Tag("slow")
     void helpIsAWordToo(String line) {
         assertThat(run(line.split(" ", -1))).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("Usage: lograft" + line.substring(4));

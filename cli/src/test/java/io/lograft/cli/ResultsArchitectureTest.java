@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
@@ -18,13 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The results of commands, pages and dumps are records, so that the compiler checks whatever reads them. */
+@ArchTag("lint")
 @AnalyzeClasses(
         packages = {"io.lograft.cli", "io.lograft.broker.report", "io.lograft.broker.console", "io.lograft.broker.dump"
         },
         importOptions = WithoutTests.class)
+@Tag("lint")
 final class ResultsArchitectureTest {
     private static final Pattern UNTYPED_MAP = Pattern.compile("Map<java\\.lang\\.String, (java\\.lang\\.Object|\\?)>");
 

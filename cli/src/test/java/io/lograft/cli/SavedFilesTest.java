@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +161,7 @@ class SavedFilesTest {
 
     @ParameterizedTest
     @MethodSource("records")
+    @Tag("slow")
     void aFileToMeasureWithHasTheSameLines(Saved saved) throws IOException {
         fake = new FakeCluster(1);
         fake.createTopic("orders", 1);

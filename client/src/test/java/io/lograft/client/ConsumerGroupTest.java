@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -397,6 +398,7 @@ class ConsumerGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void whoWaitsForTheGroupsOffsetsIsToldThatItIsClosed() throws Exception {
         fake.createTopic("orders", 1);
         fake.groups.refuseToFetch(ErrorCode.COORDINATOR_NOT_AVAILABLE);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,7 @@ class FailureTest {
     }
 
     @Test
+    @Tag("slow")
     void anIdleClientAsksAnotherBrokerIfItsOwnHasNoController() {
         CompletableFuture<Object> asked = CompletableFuture.anyOf(fake.ignoreWatches(2), fake.ignoreWatches(3));
         fake.loseController();

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import net.jpountz.xxhash.XXHashFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -101,6 +102,7 @@ class BombTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("slow")
     void aBombIsRefusedAfterTheBoundAndHoldsNothing(Compression codec) throws IOException {
         RecordBatch bomb = bomb(codec, 256 << 20);
         assertThat((long) bomb.sizeBytes()).isLessThan((256L << 20) / 20);

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,6 +57,7 @@ class RecordLayoutScannerTest {
     /** The walk and the cursor are two readers of one format, and must agree about every damage. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void theWalkRefusesWhatTheCursorRefuses(Compression codec) {
         Random random = new Random(7);
         int refused = 0;

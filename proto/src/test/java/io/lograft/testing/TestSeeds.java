@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 
 /**
  * The seeds that a test runs. They begin at the one in {@code .ci/gate.properties}, so that a run's outcome depends on
- * the commit alone.
+ * the commit alone. The quick run has only that one.
  *
  * <ul>
  *   <li>{@code -Dtests.seed=N} replays one seed.
@@ -35,9 +35,10 @@ public record TestSeeds(long first, long count) {
         }
         String first = options.getProperty("tests.first.seed");
         String count = options.getProperty("tests.seeds");
+        long usualCount = TestSize.isQuick(options) ? 1 : defaultCount;
         return new TestSeeds(
                 first == null ? committed() : Long.parseLong(first),
-                count == null ? defaultCount : Long.parseLong(count));
+                count == null ? usualCount : Long.parseLong(count));
     }
 
     /** Returns the seed of this run for a test that needs only one. */

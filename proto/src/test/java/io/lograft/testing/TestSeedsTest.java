@@ -24,6 +24,14 @@ final class TestSeedsTest {
     }
 
     @Test
+    void theQuickRunHasOneSeedUnlessItAsksForMore() {
+        assertThat(threeSeeds(Map.of("tests.quick", "true"))).containsExactly(TestSeeds.committed());
+        assertThat(threeSeeds(Map.of("tests.quick", "true", "tests.seeds", "2")))
+                .hasSize(2);
+        assertThat(threeSeeds(Map.of("tests.quick", "false"))).hasSize(3);
+    }
+
+    @Test
     void aReplayRunsOnlyItsSeed() {
         assertThat(threeSeeds(Map.of("tests.seed", "42", "tests.first.seed", "70", "tests.seeds", "9")))
                 .containsExactly(42);

@@ -5,11 +5,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Arrays;
 
 /** Which package may use what: {@code ratis -> codec, control -> placement -> image -> command -> setting -> model}. */
+@ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.metadata", importOptions = ImportOption.DoNotIncludeTests.class)
 final class MetadataArchitectureTest {
     // What the compiler generates for switches and records is in java.lang.

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.data.Record;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class IcebergRowWriterTest {
@@ -84,6 +85,7 @@ class IcebergRowWriterTest {
     }
 
     @Test
+    @Tag("slow")
     void noDamageToAPayloadCostsARow() throws Exception {
         rig.avroFields("{'name':'l','type':{'type':'array','items':['null','R','string']}}");
         damage("{'l':['größe',null,{'l':['x']}]}");
@@ -129,6 +131,7 @@ class IcebergRowWriterTest {
     }
 
     @Test
+    @Tag("slow")
     void aTableGetsNoMoreColumnsThanItsLimit() throws Exception {
         for (String prefix : List.of("a", "b", "c", "d")) {
             rig.schema(

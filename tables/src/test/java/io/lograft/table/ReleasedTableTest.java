@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.iceberg.types.Types;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A table that Lograft 0.5.0 wrote continues with the names and types of its columns. */
@@ -18,6 +19,7 @@ class ReleasedTableTest {
     private final TableRig rig = new TableRig();
 
     @Test
+    @Tag("slow")
     void theSameRecordsBecomeTheSameRows() throws Exception {
         try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(FOLDER + "table.zip"))) {
             for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.types.Types;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A field keeps its column when the table's owner or the schema's author makes a harmless change. */
@@ -241,6 +242,7 @@ class TableColumnLinksTest {
     }
 
     @Test
+    @Tag("slow")
     void aStructStaysOneWhenItsSchemaOutgrowsTheLimit() throws Exception {
         for (int count : List.of(1_240, 1_260)) {
             String columns = IntStream.range(0, count)

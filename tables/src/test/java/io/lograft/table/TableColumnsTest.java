@@ -14,6 +14,7 @@ import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.util.RandomData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The mapping of schemas to columns is a stored format. A change here gives the tables of users second columns. */
@@ -178,6 +179,7 @@ class TableColumnsTest {
     }
 
     @Test
+    @Tag("slow")
     void aSchemaThatDoublesAtEachLevelHasBoundedColumns() throws Exception {
         String levels = IntStream.range(0, 40)
                 .mapToObj(level -> "message M%d { M%d a = 1; M%<d b = 2; }".formatted(level, level + 1))
@@ -190,6 +192,7 @@ class TableColumnsTest {
 
     /** Each schema gives the same few names other types. */
     @Test
+    @Tag("slow")
     void anyAvroSchemasCanFollowEachOther() throws Exception {
         Random random = new Random(1);
         for (int version = 0; version < 25; version++) {

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.lograft.broker.access.RequestFailedException;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * What the compiler cannot hold. It holds the order of the modules. These rules keep the cores pure, the libraries in
  * their places, and the packages of one module apart.
  */
+@ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.broker", importOptions = WithoutTests.class)
 final class BrokerArchitectureTest {
     private static final String ROOT = "io.lograft.broker.";

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -83,6 +84,7 @@ final class ConsumeDecodeTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesUnusableOptions() {
         assertThat(consume("--schema-registry", url)).isEqualTo(2);
         assertThat(consume("--decode", "--schema-registry", "registry:8081")).isEqualTo(2);

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,6 +116,7 @@ class ToolOutputTest {
     }
 
     @Test
+    @Tag("slow")
     void allSettingsOfATopicAreDescribedWithoutAKafkaListener() {
         cluster.createTopic("orders", 1);
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class AddVotersCommandTest {
     @Test
+    @Tag("slow")
     void theWaitOutlastsAFailedCallAndItsToken(@TempDir Path account) throws Exception {
         CertificateAuthorityDirectory files = new CertificateAuthorityDirectory(account);
         files.create(Map.of(1, List.of()), CertificateAuthorityDirectory.VALIDITY);

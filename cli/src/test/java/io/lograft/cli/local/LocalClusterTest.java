@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class LocalClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void startsAllBrokersAndFindsThemAgain() throws Exception {
         assertThat(cluster.start(TIMEOUT)).containsExactly(1, 2);
         LocalCluster again = LocalCluster.open(directory, 0);

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReadyProbeTest {
@@ -72,6 +73,7 @@ class ReadyProbeTest {
 
     /** The system gives a connection any port of its range, that which it is to reach among them. */
     @Test
+    @Tag("slow")
     void aConnectionWithItselfIsNoneAndLeavesThePortFree() throws IOException {
         for (int attempt = 1; attempt <= 5; attempt++) {
             InetSocketAddress address =

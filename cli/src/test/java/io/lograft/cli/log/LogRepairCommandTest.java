@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ final class LogRepairCommandTest {
     Path root;
 
     @Test
+    @Tag("slow")
     void repairsACutSegmentOnceAndNamesWhatItCannotRepair() throws IOException {
         SampleDirectory.write(root.toFile());
         Path segment;

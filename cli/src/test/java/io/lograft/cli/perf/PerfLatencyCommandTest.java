@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -90,6 +91,7 @@ class PerfLatencyCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void whatIsAcknowledgedAndNeverReadIsMissing() {
         // With acks=none a record counts as acknowledged once it is sent.
         fake.faults(partition -> partition.partition() == 1 ? Fault.SILENCE : Fault.NONE);

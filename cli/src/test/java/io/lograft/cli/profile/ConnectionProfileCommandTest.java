@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class ConnectionProfileCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyTheOwnerMayReadThemAndTheDirectoryOfTheSecretsIsKept() throws IOException {
         Path security = home.resolve("größe = a\\b");
         assertThat(run("security", "init", "--dir", security.toString()))

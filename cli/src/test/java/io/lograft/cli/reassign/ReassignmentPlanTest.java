@@ -19,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReassignmentPlanTest {
@@ -77,6 +78,7 @@ class ReassignmentPlanTest {
 
     /** With any replicas to begin with, of any number: what the class comments promise holds. */
     @Test
+    @Tag("slow")
     void whateverTheClusterThePlanIsEvenAndIsKept() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Random random = new Random(seed);

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ class ImportSchemasCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aDirectoryWithoutTheRegistryIsRefused() throws IOException {
         writeLog("orders-0");
 

@@ -27,6 +27,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class MirrorOverTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ssl.ca.location=ca.crt", "ssl.truststore.location=ca.crt"})
+    @Tag("slow")
     void theCertificatesBesideTheFileAreUsed(String authority) throws Exception {
         assertThat(connect(OWN + authority)).hasMessageContaining("has closed the connection");
 

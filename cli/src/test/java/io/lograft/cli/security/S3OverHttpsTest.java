@@ -32,6 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class S3OverHttpsTest {
     }
 
     @Test
+    @Tag("slow")
     void theStoreIsUsedOnceItsAuthorityIsInTheTrustStore() throws Exception {
         try (ObjectStore store = open()) {
             assertThatThrownBy(() -> store.get("a"))

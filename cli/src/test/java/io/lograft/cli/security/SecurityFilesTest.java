@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class SecurityFilesTest {
         "ec -pkeyopt ec_paramgen_curve:P-256, -traditional, UTF-8",
         "ec -pkeyopt ec_paramgen_curve:P-384, -traditional, UTF-8"
     })
+    @Tag("slow")
     void keysAreReadAsOpensslAndEditorsSaveThem(String kind, String form, Charset encoding) throws Exception {
         openssl("req -x509 -nodes -text -subj /O=shop/CN=alice -keyout made.key -out tls.crt -newkey " + kind);
         openssl("pkey -in made.key -out tls.key " + form);

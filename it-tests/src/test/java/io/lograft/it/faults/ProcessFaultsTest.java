@@ -13,16 +13,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three brokers on loopback that are killed, stand still, stop and lose their logs, with producers and consumers at work.
- * {@code -Dit.rounds} sets the number of kills. A killed process keeps its page cache, so power cuts are left to the simulator.
+ * The quick run has one kill, and the gate each fault once. {@code -Dit.rounds} sets the number of kills.
+ * A killed process keeps its page cache, so power cuts are left to the simulator.
  */
 @Tag("faults")
 @Tag("quick")
 @Tag("seeded")
 class ProcessFaultsTest {
-    private static final List<FaultKind> USUAL =
-            List.of(FaultKind.KILL_CONTROLLER, FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER, FaultKind.STOP);
-    private static final List<FaultKind> OTHERS =
-            List.of(FaultKind.WIPE, FaultKind.PAUSE_CONTROLLER, FaultKind.RESTART_LOOP, FaultKind.BLINK);
+    private static final List<FaultKind> OTHERS = List.of(
+            FaultKind.KILL_ALL,
+            FaultKind.PAUSE_LEADER,
+            FaultKind.STOP,
+            FaultKind.WIPE,
+            FaultKind.PAUSE_CONTROLLER,
+            FaultKind.RESTART_LOOP,
+            FaultKind.BLINK);
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
@@ -32,9 +37,9 @@ class ProcessFaultsTest {
 
     @Test
     void nothingAcknowledgedOrSeenIsLostByAnyFaultOfAProcess() throws Exception {
-        List<FaultKind> faults = new ArrayList<>(USUAL);
+        List<FaultKind> faults = new ArrayList<>(List.of(FaultKind.KILL_CONTROLLER));
         faults.addAll(Collections.nCopies(Integer.getInteger("it.rounds", TestSize.of(1, 3)) - 1, FaultKind.KILL));
-        faults.addAll(TestSize.of(List.of(), OTHERS));
+        faults.addAll(TestSize.isQuick() ? List.of() : OTHERS);
         FaultSeries.run(brokers, directory, faults);
     }
 }

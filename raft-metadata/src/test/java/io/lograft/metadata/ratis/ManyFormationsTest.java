@@ -4,6 +4,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.testing.TestSize;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ final class ManyFormationsTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
+    @Tag("slow")
     void aNewQuorumGoesOnWithoutAnyOneOfItsVoters() throws Exception {
         long contested = 0;
         for (int start = 0; start < STARTS; start++) {

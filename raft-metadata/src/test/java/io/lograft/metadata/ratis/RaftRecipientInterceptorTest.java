@@ -3,6 +3,7 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class RaftRecipientInterceptorTest {
     @Test
+    @Tag("slow")
     void aVoterDoesNotAcknowledgeTheEntriesOfAnother(@TempDir Path dir) throws Exception {
         try (TestVoters voters =
                 new TestVoters(dir, 3, QuorumTimings.several(), new QuorumConfig.Limits(20_000, 4 << 20, 256))) {

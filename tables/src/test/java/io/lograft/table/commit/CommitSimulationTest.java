@@ -18,7 +18,7 @@ class CommitSimulationTest {
     void eachCommittedRecordIsOneRow() {
         List<SimTable> runs = run(TestSeeds.of(300), SimTable.Mistake.NONE);
 
-        if (!TestSeeds.isReplay()) {
+        if (runs.size() > 1) {
             assertThat(runs).anyMatch(run -> run.fencedCount > 0).anyMatch(run -> run.divergenceCount > 0);
         }
     }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.exceptions.RESTException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ class IcebergRestCatalogClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {401, 403, 419})
+    @Tag("slow")
     void aRejectedTokenLeadsToANewSignIn(int rejection) throws IOException {
         lake.load();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);

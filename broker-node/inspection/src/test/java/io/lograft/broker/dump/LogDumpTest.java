@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ final class LogDumpTest {
     }
 
     @Test
+    @Tag("slow")
     void findsEveryFlippedBit() throws IOException {
         SampleDirectory.write(root);
         List<String> missed = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -129,6 +130,7 @@ final class CrashTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
+    @Tag("slow")
     void everythingFlushedSurvivesAPowerCutAnywhere(Loss loss) throws IOException {
         for (int seed = 0; seed < (loss == Loss.SOME ? SEEDS : 1); seed++) {
             int at = 1;

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -60,6 +61,7 @@ final class DamageTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
+    @Tag("slow")
     void whatFollowsFromDamageIsAllThereOrTold(Stop stop) throws IOException {
         write(stop);
         check(original.copy(), "no damage at all", false);

@@ -11,6 +11,7 @@ import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +22,7 @@ final class JournalCrashTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
+    @Tag("slow")
     void everythingFlushedSurvivesAPowerCutAnywhere(Loss loss) throws IOException {
         assertThat(firstFailure(Fault.POWER_CUT, loss, UnaryOperator.identity()))
                 .isEmpty();
@@ -28,6 +30,7 @@ final class JournalCrashTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DISK_FULL", "IO_ERROR"})
+    @Tag("slow")
     void everythingFlushedSurvivesAFailedOperationAndAPowerCutAfterIt(Fault fault) throws IOException {
         assertThat(firstFailure(fault, Loss.SOME, UnaryOperator.identity())).isEmpty();
     }

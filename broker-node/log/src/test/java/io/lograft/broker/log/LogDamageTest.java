@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -141,6 +142,7 @@ final class LogDamageTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aFlippedBitCostsExactlyItsBatchUntilAPeerFillsIt(Moment moment) throws IOException {
         for (long offset : LongStream.range(0, END).toArray()) {
             for (int field : List.of(7, 8, 11, 16, 20, 26, 50, 60, 66)) {
@@ -326,6 +328,7 @@ final class LogDamageTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aPowerCutAtAnyStepOfARepairLosesNothing(FaultyFileStore.Loss loss) throws IOException {
         for (int operations = 1; ; operations++) {
             damage(Moment.KILLED, () -> {

@@ -12,6 +12,7 @@ import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -373,6 +374,7 @@ final class LogStartOffsetTrackerTest {
     /** What lies below the log start is said to be deleted, and what ends there to be committed. */
     @ParameterizedTest
     @EnumSource(Loss.class)
+    @Tag("slow")
     void aPowerCutWhileItTakesTheBatchLeavesTheStartWhereItIs(Loss loss) throws IOException {
         List<ProducerStates.Entry> known = List.of(new ProducerStates.Entry(7, (short) 1, 3, 5, 1, 900));
         for (int seed = 0; seed < (loss == Loss.SOME ? 30 : 1); seed++) {

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recovery of a log whose files were cut or damaged, at every byte of each. */
@@ -107,6 +108,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void damageBelowTheHighWatermarkBecomesADamagedRange() throws IOException {
         long highWatermark = headers.getLast().nextOffset();
         int size = (int) original.sizeBytes(lastSegment);

@@ -10,6 +10,7 @@ import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ final class StartOverTest {
     /** Whoever had flushed all of it is taken for one that has it, so nothing in between may be what is found. */
     @ParameterizedTest
     @CsvSource({"ALL, 0", "ALL, 25", "ALL, 500", "NONE, 25", "SOME, 0", "SOME, 25", "SOME, 500"})
+    @Tag("slow")
     void aPowerCutLeavesTheOldLogOrTheNewStart(Loss loss, long target) throws IOException {
         for (int seed = 0; seed < (loss == Loss.SOME ? SEEDS : 1); seed++) {
             int at = 1;

@@ -17,6 +17,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a leader's recurring tasks cost with a history in remote storage, and with ten times that history. */
@@ -166,6 +167,7 @@ final class TieredHistoryGrowthTest {
     }
 
     @Test
+    @Tag("slow")
     void aWholeSweepTakesTheSameRequestsForEachListing() {
         for (int objectCount : List.of(3_000, 30_000)) {
             OldPartition partition = new OldPartition(objectCount, new RemoteLogLimits(1024, 32, 5_000, 200_000));
@@ -181,6 +183,7 @@ final class TieredHistoryGrowthTest {
     }
 
     @Test
+    @Tag("slow")
     void aPurgeTakesTwoRequestsForEachListingAndLeavesNothingInTheMetadata() {
         for (int objectCount : List.of(2_000, 20_000)) {
             TieredBroker broker = new OldPartition(objectCount, USUAL).broker;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -33,6 +34,7 @@ final class FuzzCorpusTest {
     }
 
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> everyInputIsTakenOrRefused() throws IOException {
         if (Boolean.getBoolean("lograft.rewrite")) {
             FuzzSeeds.write(CORPUS);
@@ -63,6 +65,7 @@ final class FuzzCorpusTest {
     }
 
     @Test
+    @Tag("slow")
     void aTargetCanFail() {
         Assertions.assertThrows(
                 AssertionError.class,

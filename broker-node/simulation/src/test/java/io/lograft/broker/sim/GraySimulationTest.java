@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sick disks, threads and links, and brokers that are only busy. {@code -Dtests.seed=N} replays one seed with its last events. */
 @Tag("simulation")
@@ -71,8 +72,12 @@ class GraySimulationTest {
         }
     }
 
+    static Stream<Ailment> ailments() {
+        return TestSize.isQuick() ? Stream.of(Ailment.HUNG_WRITES) : Stream.of(Ailment.values());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("ailments")
     @Tag("seeded")
     void clientsGoOnAndLittleMoves(Ailment ailment) {
         LongStream seeds = TestSeeds.of(TestSize.of(1, 8)).stream();
@@ -83,12 +88,14 @@ class GraySimulationTest {
 
     /** The controller's disk hangs first, and the broker that it would hand over to is blocked next. */
     @Test
+    @Tag("slow")
     void twoSickVotersDoNotHandTheControllerRoleBackAndForth() {
         new GrayRun(Ailment.SECOND_HUNG_DISK, 3, UnaryOperator.identity()).run();
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aDeliberateMistakeIsFound(GrayMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, mistake.breaks, 40, seed -> new GrayRun(mistake.ailment, seed, mistake::distort).run());

@@ -51,6 +51,7 @@ class RepairSourceScenarioTest {
     }
 
     @Test
+    @Tag("slow")
     void theBucketRepairsAllReplicas() {
         tell(SimWorkload.TIERED, () -> {
             assertThat(cluster.alterTopic(Map.of(LOCAL_BYTES, "100000000"))).isTrue();

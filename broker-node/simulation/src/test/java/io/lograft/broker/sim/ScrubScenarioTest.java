@@ -72,6 +72,7 @@ class ScrubScenarioTest {
     }
 
     @Test
+    @Tag("slow")
     void theScrubPausesAndResumesWithItsRate() {
         tell(FAST, () -> {
             RepairService repairs = cluster.process(1).member().repairs();
@@ -120,6 +121,7 @@ class ScrubScenarioTest {
     }
 
     @Test
+    @Tag("slow")
     void aPassKeepsItsRateAndContinuesAfterAKill() {
         // Each of the small segments takes two seconds.
         tell(new ScrubConfig(32 << 10, 4_000), () -> {
@@ -138,6 +140,7 @@ class ScrubScenarioTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
+    @Tag("slow")
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
         int scrubbedRuns = 0;
         for (long seed = 1; seed <= 6; seed++) {

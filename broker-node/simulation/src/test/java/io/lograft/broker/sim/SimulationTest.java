@@ -136,6 +136,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
         for (long seed = 1; seed <= TestSize.of(2, 8); seed++) {

@@ -103,6 +103,7 @@ class UnservedClientSimulationTest {
     /** With some seeds no client needs what has failed, so this one is fixed. */
     @ParameterizedTest
     @EnumSource(names = {"ALL_DISKS_HANG", "STORE_REFUSES"})
+    @Tag("slow")
     void anOutageIsNamedByItsEffect(Outage outage) {
         assertThat(run(outage, 1, UnaryOperator.identity())).contains(outage.effect);
     }
@@ -129,6 +130,7 @@ class UnservedClientSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aDeliberateMistakeIsFound(FindingMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, Invariant.UNSERVED_IS_NAMED, 20, seed -> run(Outage.STORE_REFUSES, seed, mistake::distort));

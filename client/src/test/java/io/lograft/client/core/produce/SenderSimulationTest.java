@@ -38,7 +38,7 @@ class SenderSimulationTest {
         for (long seed : seeds.toArray()) {
             acknowledged += new World(seed).run();
         }
-        if (!TestSeeds.isReplay()) {
+        if (seeds.count() > 1) {
             assertThat(acknowledged)
                     .as("the faults leave enough to check")
                     .isGreaterThan((int) seeds.count() * RECORDS / 3);

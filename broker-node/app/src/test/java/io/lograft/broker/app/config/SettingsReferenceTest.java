@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds the shipped file, the reference and the code to the table of settings. {@code -Dlograft.rewrite=true} writes the first two. */
@@ -44,6 +45,7 @@ final class SettingsReferenceTest {
     }
 
     @Test
+    @Tag("lint")
     void theBrokerSpellsEachKeyInTheTableOnly() throws IOException {
         List<String> literals = Stream.of(SettingTable.ofBrokers(), SettingTable.ofTopics(), SettingTable.ofGroups())
                 .flatMap(table -> table.keySet().stream())

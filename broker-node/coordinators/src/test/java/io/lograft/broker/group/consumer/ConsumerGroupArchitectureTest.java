@@ -4,10 +4,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Groups that the coordinator assigns are pure, and so are the assignors. */
+@ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.broker.group", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ConsumerGroupArchitectureTest {
 

@@ -13,6 +13,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What bad heartbeats get: a code, the values that matter, and no record. */
@@ -146,6 +147,7 @@ class HeartbeatRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void oneMemberTooMany() {
         int membersMax = GroupCoordinatorSettings.DEFAULT.membersMax();
         Client away = Client.withInstance(coordinator, "static", "i", "a").join();

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -238,6 +239,7 @@ final class OpenFileCacheTest extends FileStoreContract {
 
     /** Four readers and a writer on sixteen files with two descriptors; each file is append-only, and read whole. */
     @Test
+    @Tag("slow")
     void readersAndWritersOnSeveralThreadsNeverSeeAnotherFile() throws Exception {
         FileStore store = new NioFileStore(root, new OpenFileCache(2));
         List<LogFile> files = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a queue downloads for records that become due in random order. The topic is four times as large as the caches. */
@@ -62,6 +63,7 @@ final class ScatteredReadsTest {
     }
 
     @Test
+    @Tag("slow")
     void aScanDownloadsWholeChunksAndASingleRecordOnlyItsPiece() {
         assertThat(bytesToReadAll()).isLessThan(TOPIC_BYTES * 11 / 10);
         assertThat(broker.gets()).isLessThan(50);

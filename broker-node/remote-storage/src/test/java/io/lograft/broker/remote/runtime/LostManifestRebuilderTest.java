@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rebuilds the manifest of a partition whose keys need many listings. */
@@ -55,6 +56,7 @@ final class LostManifestRebuilderTest {
     }
 
     @Test
+    @Tag("slow")
     void aRebuildHoldsOneListingAndAnEntryForEachPage() {
         // The objects of this page are in two listings.
         int lostPageOffset = 7 * PAGE_ENTRIES;

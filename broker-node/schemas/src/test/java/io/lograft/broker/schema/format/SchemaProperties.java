@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -99,6 +100,7 @@ public abstract class SchemaProperties<S> {
     }
 
     @Test
+    @Tag("slow")
     void aCompatibleSchemaReadsTheRecordsOfTheOther() throws Exception {
         List<String> texts = schemas(0);
         List<S> writers = referenceParse(texts);

@@ -44,6 +44,7 @@ class GroupSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
         for (long seed = 1; seed <= 4; seed++) {

@@ -58,6 +58,7 @@ class CombinedSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
 

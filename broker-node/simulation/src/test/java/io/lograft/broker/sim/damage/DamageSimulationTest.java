@@ -33,12 +33,14 @@ class DamageSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aCompactedLeaderDoesNotCommitAnAbortedTransactionWhenItGivesUpARange() {
         assertThatCode(new DamageRun(37, SimWorkload.COMPACTED_TRANSACTIONS, DamageMistake.NONE)::run)
                 .doesNotThrowAnyException();
     }
 
     @Test
+    @Tag("slow")
     void aSeedLeadsToTheSameRunEveryTime() {
         assertThat(new DamageRun(1, SimWorkload.TRANSACTIONS, DamageMistake.NONE).run())
                 .isEqualTo(new DamageRun(1, SimWorkload.TRANSACTIONS, DamageMistake.NONE).run());
@@ -46,6 +48,7 @@ class DamageSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("slow")
     void aDeliberateMistakeIsFound(DamageMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, mistake.breaks(), 60, seed -> new DamageRun(seed, SimWorkload.PLAIN, mistake).run());

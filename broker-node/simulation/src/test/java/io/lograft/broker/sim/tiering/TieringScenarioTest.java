@@ -83,6 +83,7 @@ class TieringScenarioTest {
     /** The leader has read the last object's producers, stored the next object, or stored the manifest. */
     @ParameterizedTest
     @ValueSource(strings = {"get .*/0/.*\\.log", "put .*/0/.*\\.log", "put .*/0/.*\\.manifest"})
+    @Tag("slow")
     void aLeaderThatWakesAfterItsSuccessorsUploadsLeavesNoGapAndNoGarbage(String lastCall) {
         tell(TieringScenarioTest::keepsAll, () -> {
             SimProcess paused = leader().process();
@@ -141,6 +142,7 @@ class TieringScenarioTest {
     }
 
     @Test
+    @Tag("slow")
     void writesGoOnAndNoReplicaDropsARecordWhileTheStoreStalls() {
         tell(TieringScenarioTest::keepsAll, () -> {
             bucket().troubleAll(SimBucket.Trouble.STALLED);

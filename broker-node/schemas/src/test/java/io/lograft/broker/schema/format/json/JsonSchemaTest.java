@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -225,6 +226,7 @@ final class JsonSchemaTest {
     }
 
     @Test
+    @Tag("slow")
     void aUnionOfThousandsGainsABranchWhileAllOthersChange() throws Exception {
         String event = "{'properties':{'kind':{'const':%d},'n':{'type':'integer'}}}";
         String all = IntStream.range(0, 2_000).mapToObj(event::formatted).collect(Collectors.joining(","));
