@@ -82,7 +82,7 @@ fmt:
 	$(MVN) -Pchecks spotless:apply
 
 check:
-	bin/test lint unit -Dtests.all=false
+	bin/test --gate lint unit
 
 test:
 	bin/test

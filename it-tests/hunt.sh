@@ -1,7 +1,8 @@
 # Searches for faults with fresh seeds and cores; sourced by bin/test in the project's root.
-# shellcheck shell=bash disable=SC2154  # bin/test sets options, share_cores and after_quick_run
+# shellcheck shell=bash disable=SC2154  # bin/test sets options and as_built
 
 readonly hunted_modules=(-Psimulations-first -pl it-tests -am)
+readonly hunted_cores=(2 4 16)
 
 # hunt MINUTES: runs rounds of the built tests until the time is over. It fails if a test has failed, or if none has ended.
 hunt() {
@@ -11,7 +12,7 @@ hunt() {
   while ((seconds > 0)) && [[ -z $is_broken ]]; do
     seed=$(date +%s)000
     log=target/hunt/$seed.log
-    draws=("-Dtests.first.seed=$seed" "-Dtests.cores=${share_cores[RANDOM % ${#share_cores[@]}]}")
+    draws=("-Dtests.first.seed=$seed" "-Dtests.cores=${hunted_cores[RANDOM % ${#hunted_cores[@]}]}")
     echo "   A round with ${draws[*]}"
     if ! hunt_round "$seconds" "${draws[@]}" > "$log" 2>&1 && ((SECONDS < deadline)); then
       echo "   Maven has broken off this round; its output is in $log"
@@ -37,7 +38,7 @@ hunt_round() {
   # With the names, Maven starts no test process for the other modules.
   seeded=$(grep -rlF '@Tag("seeded")' ./*/src/test/java ./*/*/src/test/java | sed 's|.*/||; s|\.java$||' | paste -sd ,)
   mkdir -p "$scratch"
-  timeout -s KILL "$1" mvn -B -T 2 package -Phunt "${hunted_modules[@]}" "${after_quick_run[@]}" "-Dtest=$seeded" -Dtest.forks=2 \
+  timeout -s KILL "$1" mvn -B -T 2 package -Phunt "${hunted_modules[@]}" "${as_built[@]}" "-Dtest=$seeded" -Dtest.forks=2 \
     -Dsurefire.failIfNoSpecifiedTests=false -Dmaven.test.failure.ignore=true -DdisableXmlReport=true \
     "-Dtest.extra.flags='-Djava.io.tmpdir=$scratch'" "${@:2}" ${options[@]+"${options[@]}"} < /dev/null &
   maven=$!

@@ -1,5 +1,31 @@
-# What the long tests need beside JDK and Maven; sourced by bin/test in the project's root.
-# shellcheck shell=bash disable=SC2154  # bin/test sets with_soak, and defines wants
+# What the gate and the whole suite need beside JDK and Maven; sourced by bin/test in the project's root.
+# shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants
+
+# The JUnit tags of the tests with large outside programs. The gate neither installs nor runs them.
+# shellcheck disable=SC2034  # bin/test reads it
+readonly outside_programs=seaweedfs,pyiceberg,spark,postgresql,serializers
+
+# wants_all_of PART: true if the part runs with its outside programs.
+wants_all_of() { [[ $size == all ]] && wants "$1"; }
+
+# Installs what the wanted parts need, as far as this machine allows.
+prepare_machine() {
+  install_programs
+  if wants packaging; then install_kubernetes; fi
+  if wants_all_of storage; then
+    install_seaweedfs
+    install_pyiceberg
+    install_spark
+    install_debezium
+  fi
+  if wants_all_of kafka; then install_serializers; fi
+  if wants upgrade; then build_last_release; fi
+}
+
+# Beside running brokers, the build would take their CPU time. Without its commit, the tests say what they leave out.
+build_last_release() {
+  it-tests/build-release last > /dev/null || (($? == 3))
+}
 
 # Debian's names of what the tests use and this machine lacks.
 missing_packages() {
@@ -9,7 +35,7 @@ missing_packages() {
   type -P cc > /dev/null || echo gcc libc6-dev
   type -P chromium > /dev/null || echo chromium
   compgen -G '/usr/lib/*/faketime/libfaketime.so.1' > /dev/null || echo libfaketime
-  [[ -z $with_soak ]] || type -P debootstrap > /dev/null || echo debootstrap
+  ! wants soak || type -P debootstrap > /dev/null || echo debootstrap
   type -P kcat > /dev/null || echo kcat
   type -P openssl > /dev/null || echo openssl
   type -P curl > /dev/null || echo curl
@@ -205,19 +231,19 @@ tags_to_leave_out() {
     echo "Left out: the tests in other locales. They need Debian's packages locales and libc-l10n." >&2
     tags+=,locales
   fi
-  if wants storage && ! type -P weed > /dev/null; then
+  if wants_all_of storage && ! type -P weed > /dev/null; then
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
     tags+=,seaweedfs
   fi
-  if wants storage && ! has_pyiceberg; then
+  if wants_all_of storage && ! has_pyiceberg; then
     echo "Left out: the tests in which pyiceberg reads tables. They need micromamba." >&2
     tags+=,pyiceberg
   fi
-  if wants storage && ! has_postgresql; then
+  if wants_all_of storage && ! has_postgresql; then
     echo "Left out: the test of Debezium's changes in a table. It needs Debian's package postgresql." >&2
     tags+=,postgresql
   fi
-  if wants kafka && ! has_serializers; then
+  if wants_all_of kafka && ! has_serializers; then
     echo "Left out: the tests of the schema registry with unchanged serializers. They need micromamba." >&2
     tags+=,serializers
   fi
@@ -226,6 +252,7 @@ tags_to_leave_out() {
 
 # Starts a Docker engine if none answers. Sets `engine`, by which bin/test stops it again.
 start_docker() {
+  [[ -z $engine ]] || return 0
   engine=$PWD/target/docker-engine
   docker/engine.sh up "$engine"
   # The base image of an earlier version has no bash.

@@ -73,11 +73,6 @@ skipped_tests() {
     }' {} +
 }
 
-# left_out_in LOG…: prints what scripts and tests have left out for lack of a program.
-left_out_in() {
-  sed -n 's/^[Ll]eft out: //p' "$@" | sort -u
-}
-
 # slowest_in LOG…
 slowest_in() {
   cat "$@" | show | awk '$3 == "tests" && $5 == "s"' | sort -k4,4gr | sed -n '1,10s/^ *//p'

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Readers learn that their topic was deleted, so that they neither wait in silence nor skip records of a new one. */
 @Tag("clients")
-@Tag("quick")
 class DeletedTopicReadersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final NewTopic ORDERS = NewTopic.of("orders").withPartitions(1);

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The unit tests of the SDK and of the command line trust {@link FakeCluster}, so it has to answer as a real broker does. */
 @Tag("clients")
-@Tag("quick")
 class FakeClusterContractTest {
     @Nested
     class Real extends BrokerContract {

@@ -55,7 +55,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transactions by the SDK and by the simple API, and what readers see of them. */
 @Tag("clients")
-@Tag("quick")
 class SdkTransactionsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ConsumerOptions MANUAL =

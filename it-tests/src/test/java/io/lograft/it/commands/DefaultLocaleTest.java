@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the SDK, and it may have other digits, decimal commas or a dotless i.
  */
 @Tag("commands")
-@Tag("quick")
 class DefaultLocaleTest {
     private static final Pattern BY_LOCALE = Pattern.compile(String.join(
             "|",

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people meet before they have a cluster. */
 @Tag("commands")
-@Tag("quick")
 class FirstCommandsTest {
     @TempDir
     Path directory;

@@ -64,11 +64,20 @@ class LauncherTest {
 
     /** macOS has bash 3.2, and the commands of BSD. */
     @ParameterizedTest
-    @ValueSource(strings = {"bin/lograft", "bin/jvm-options", "bin/make-caches"})
+    @ValueSource(
+            strings = {
+                "bin/lograft",
+                "bin/jvm-options",
+                "bin/make-caches",
+                "bin/test",
+                "it-tests/report.sh",
+                "it-tests/passed.sh",
+                "it-tests/times.sh"
+            })
     void usesNothingThatMacOsLacks(String script) throws Exception {
         String ofLaterBash =
                 "[@!+?*]\\(\\w+\\||\\b(mapfile|readarray|coproc|BASHPID)\\b|(declare|local) -\\w*[Agn]|\\$\\{\\w+(,|\\^|@)|\\|&|&>>|;;?&|\\[\\[ -v|\\[-\\d]|^set -\\w*u\\w*o";
-        String ofLinux = "\\b(setsid|nproc|timeout|readlink -f|sed -i|stat -c|xargs -r)\\b";
+        String ofLinux = "\\b(setsid|nproc|timeout|readlink -f|sed -i|stat -c|xargs -r|tail .*--pid)\\b";
         assertThat(Files.readAllLines(Shell.ROOT.resolve(script)))
                 .filteredOn(Pattern.compile(ofLaterBash + "|" + ofLinux).asPredicate())
                 .isEmpty();

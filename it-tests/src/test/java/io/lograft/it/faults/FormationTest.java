@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * on a machine that is kept busy.
  */
 @Tag("faults")
+@Tag("long")
 class FormationTest {
     private static final int STARTS = Integer.getInteger("formation.starts", 1);
     private static final int BUSY_THREADS = Integer.getInteger("formation.busy", 0);

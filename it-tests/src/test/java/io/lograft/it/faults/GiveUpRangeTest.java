@@ -188,6 +188,7 @@ class GiveUpRangeTest {
     }
 
     @Test
+    @Tag("long")
     void copiesThatMayBringBackDeletedKeysAreUsedWhenAnOperatorForcesIt() throws Exception {
         start();
         operator.runs("topic create orders --partitions 1 --replicas 2 -c cleanup.policy=compact");
@@ -228,6 +229,7 @@ class GiveUpRangeTest {
     }
 
     @Test
+    @Tag("long")
     void coordinatorsWaitAtARangeAndLoadTheRestOnceItIsGivenUp() throws Exception {
         start();
         operator.runs("topic create orders --partitions 1");

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * files of its replicas and no others. {@code -Dmoves.rounds} makes it longer.
  */
 @Tag("operations")
+@Tag("long")
 class MovingReplicasTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
     private static final int ROUNDS = Integer.getInteger("moves.rounds", 8);

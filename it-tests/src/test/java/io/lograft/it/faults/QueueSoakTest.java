@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The summary, the workers' turns and the brokers' logs are left in {@code target/queue-soak}.
  */
 @Tag("faults")
+@Tag("long")
 class QueueSoakTest {
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);
     private static final int JOBS_PER_SECOND = Integer.getInteger("soak.jobs", 30);

@@ -113,6 +113,7 @@ class SickBrokerTest {
     }
 
     @Test
+    @Tag("long")
     void writesAreFastAgainBesideAStutteringDisk() throws Exception {
         brokers.start(directory, SETTINGS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
@@ -147,6 +148,7 @@ class SickBrokerTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaderThatStandsStillGivesWayAlthoughAnotherBrokerIsSick() throws Exception {
         brokers.start(directory, SETTINGS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * long. Brokers are on hosts of their own where that is possible, else on loopback and without faults of the network.
  */
 @Tag("faults")
+@Tag("long")
 class SoakTest {
     private static final Duration TIME = Integer.getInteger("soak.minutes") == null
             ? Duration.ofSeconds(10)

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 @Tag("programs")
+@Tag("long")
 class TransactionSoakTest {
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);
     private static final int COMMITS_PER_MINUTE_MIN = 10;

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The commands about groups, as a person types them, against a real coordinator. */
 @Tag("groups")
-@Tag("quick")
 @Timeout(180)
 class GroupLifeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

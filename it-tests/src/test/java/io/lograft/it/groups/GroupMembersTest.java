@@ -11,6 +11,7 @@ import io.lograft.it.fixtures.ReplicatedTopics;
 import io.lograft.it.fixtures.SharedCluster;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
+import io.lograft.testing.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ class GroupMembersTest {
     private static final int PARTITIONS = 12;
     private static final int SESSION_MS = 2_000;
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final int ROUNDS = Integer.getInteger("group.rounds", 2);
+    private static final int ROUNDS = Integer.getInteger("group.rounds", TestSize.of(1, 2));
     private static final LoadShape LOAD = new LoadShape(1, 1, 1, 1_000, Duration.ofMinutes(5));
 
     @RegisterExtension

@@ -51,7 +51,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Queues through the SDK and the simple API. */
 @Tag("groups")
-@Tag("quick")
 @Timeout(180)
 class QueueWorkersTest {
     private static final Duration WAIT = Duration.ofSeconds(60);

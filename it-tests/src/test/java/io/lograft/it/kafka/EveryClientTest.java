@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * out, with a line that says so, are those whose language is not on this machine.
  */
 @Tag("kafka")
+@Tag("long")
 class EveryClientTest {
     private static final int RECORDS = Integer.getInteger("kafka.records", 4_000);
     private static final int LINES = 500;

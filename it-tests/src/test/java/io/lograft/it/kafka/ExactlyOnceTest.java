@@ -80,6 +80,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag("long")
     void flink() throws Exception {
         ExampleClients.buildOrSkip("flink");
         count("flink", ExampleClients.framework("flink", "FlinkCount"));
@@ -97,6 +98,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag("long")
     void spring() throws Exception {
         ExampleClients.buildOrSkip("spring");
         create("spring-in", PARTITIONS);
@@ -115,6 +117,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag("long")
     void connectSource() throws Exception {
         ExampleClients.buildOrSkip("java");
         Path lines = Files.createFile(directory.resolve("lines.txt"));

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own Java clients, beside ours. */
 @Tag("kafka")
-@Tag("quick")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaClientsTest {
     private static final int RECORDS = 3_000;

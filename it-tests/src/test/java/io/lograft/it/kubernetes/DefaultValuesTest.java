@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 @Tag("kubernetes")
 @Tag("root")
+@Tag("long")
 class DefaultValuesTest {
     @Test
     void eachPodWritesAndReadsThePartitionsOfAll(@TempDir Path directory) throws Exception {

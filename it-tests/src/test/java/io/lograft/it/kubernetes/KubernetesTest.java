@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 @Tag("kerberos")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class KubernetesTest {
     private static final int GRPC = FreePorts.one();
     private static final int KAFKA = FreePorts.one();

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kafka")
 @Tag("programs")
 @OrderedStories
+@Tag("long")
 class FailoverAndBackTest {
     private static final int THROTTLE = 100_000;
     private static final List<TopicPartition> PAYMENTS = IntStream.range(0, 3)

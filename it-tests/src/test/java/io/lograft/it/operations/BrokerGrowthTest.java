@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("operations")
 @Timeout(600)
+@Tag("long")
 final class BrokerGrowthTest {
     private static final int GUESTS_PER_ROUND = 4;
     private static final int ROUNDS = 10;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers with the launcher's options return memory after bulk traffic, with each collector that it chooses. */
 @Tag("operations")
+@Tag("long")
 final class IdleMemoryTest {
     private static final int RECORD_BYTES = 32 << 10;
     private static final int RECORDS = (512 << 20) / RECORD_BYTES;

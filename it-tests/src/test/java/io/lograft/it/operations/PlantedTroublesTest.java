@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("prometheus")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class PlantedTroublesTest {
     private final ClusterProcesses brokers = new ClusterProcesses(3).withSpareDirectories();
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the compose file's entrypoints derive from where the ports are published. It needs no Docker. */
 @Tag("packaging")
-@Tag("quick")
 class ComposeFileTest {
     private static final String CHANGES = "LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE";
     private static final String EXTERNAL = "LOGRAFT_ADVERTISED_EXTERNAL_ADDRESSES";

@@ -58,6 +58,7 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 @Tag("docker")
 @Tag("prometheus")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class DockerComposeTest {
     private static final Duration START_MAX = Duration.ofMinutes(5);
     private static final Duration COMMAND_MAX = Duration.ofSeconds(90);

@@ -23,6 +23,7 @@ import org.testcontainers.utility.DockerImageName;
 /** Set-ups for Kafka's images, in which only the image is changed. */
 @Tag("packaging")
 @Tag("docker")
+@Tag("long")
 class KafkaImageTest {
     private static final Duration LONG = Duration.ofMinutes(3);
 

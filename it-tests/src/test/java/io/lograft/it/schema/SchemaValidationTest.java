@@ -72,7 +72,6 @@ class SchemaValidationTest {
     }
 
     @Test
-    @Tag("quick")
     void everyFrontRefusesOnlyTheRecordsThatDoNotFit() throws Exception {
         create("checked", "value.schema.validation=payload");
         int id = register("checked-value", "first");

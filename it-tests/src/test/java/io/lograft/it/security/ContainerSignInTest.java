@@ -29,6 +29,7 @@ import org.testcontainers.utility.DockerImageName;
 @Tag("packaging")
 @Tag("docker")
 @Tag("kerberos")
+@Tag("long")
 class ContainerSignInTest {
     private static final String SECURITY = """
             LOGRAFT_SECURITY_DIR=/etc/lograft/security

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("security")
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 final class FleetTest {
     private static final boolean IS_FULL = Boolean.getBoolean("lograft.full");
     private static final int PUBLISHERS = IS_FULL ? 5_000 : 300;

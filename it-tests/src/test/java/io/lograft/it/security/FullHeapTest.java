@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("operations")
 @Timeout(300)
+@Tag("long")
 final class FullHeapTest {
     private static final int GROUPS = 600;
 

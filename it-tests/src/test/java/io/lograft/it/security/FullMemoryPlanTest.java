@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("security")
 @Timeout(600)
+@Tag("long")
 final class FullMemoryPlanTest {
     private static final Duration FILL_MAX = Duration.ofSeconds(90);
 

@@ -34,7 +34,6 @@ class SecureClusterTest {
     }
 
     @Nested
-    @Tag("quick")
     class EveryRpc extends RpcMatrix {}
 
     @Nested

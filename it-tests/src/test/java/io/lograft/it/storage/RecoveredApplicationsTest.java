@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("storage")
 @Tag("programs")
+@Tag("long")
 class RecoveredApplicationsTest {
     private static final int FINISHED = 10;
     private static final int BACKLOG = 100;
