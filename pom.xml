@@ -51,7 +51,7 @@
     <aws.version>2.59.7</aws.version>
     <avro.version>1.12.2</avro.version>
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
-    <jackson.version>2.22.1</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <!-- For the worker of "table run" alone. Iceberg brings Parquet, which does not load without a few jars of Hadoop. -->
     <iceberg.version>1.12.0</iceberg.version>
@@ -66,7 +66,8 @@
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <!-- Its BOM also sets the codecs that gRPC brings, and the tcnative that this Netty is built with. -->
+    <netty.version>4.2.21.Final</netty.version>
     <zstd.version>1.5.7-28</zstd.version>
     <lz4.version>1.14.0</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
@@ -74,8 +75,6 @@
     <logback.version>1.6.6</logback.version>
     <!-- Topic patterns come from clients: RE2 takes linear time, which java.util.regex does not. -->
     <re2j.version>1.8</re2j.version>
-    <!-- The one that this Netty is built with. -->
-    <tcnative.version>2.0.81.Final</tcnative.version>
     <nimbus.version>10.11.1</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -127,6 +126,7 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>

@@ -87,6 +87,7 @@
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${application.netty.version}</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>${application.netty.version}</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${application.netty.version}</version><classifier>linux-x86_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${application.netty.version}</version><classifier>linux-aarch_64</classifier></artifactItem>
                 <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${application.protobuf.version}</version></artifactItem>
                 <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${application.micrometer.version}</version></artifactItem>
                 <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-commons</artifactId><version>${application.micrometer.version}</version></artifactItem>
