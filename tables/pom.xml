@@ -83,6 +83,8 @@
             <id>dist-dependencies</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <!-- The command line has these. Netty's BOM turns its native libraries from "provided" into "runtime". -->
+              <excludeGroupIds>io.netty</excludeGroupIds>
               <outputDirectory>${project.build.directory}/dist</outputDirectory>
             </configuration>
           </execution>
