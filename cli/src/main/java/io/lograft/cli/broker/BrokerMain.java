@@ -19,6 +19,7 @@ import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.broker.app.process.ThreadPoolSizing;
 import io.lograft.broker.host.LastDirectoryFailedException;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.transport.NetworkTransport;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.Deadline;
@@ -260,6 +261,7 @@ public final class BrokerMain {
                 "{}",
                 ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool())
                         .describe());
+        log.info("{}", NetworkTransport.describeThisMachine());
         notes(reading).forEach(log::warn);
     }
 

@@ -54,6 +54,10 @@ class ShadedSdkTest {
             assertThat(names)
                     .filteredOn(name -> name.matches(".*/(NewTopic|TopicPartition|Acks).class"))
                     .hasSize(3);
+            assertThat(names)
+                    .contains(
+                            "META-INF/native/libio_lograft_shaded_netty_transport_native_epoll_x86_64.so",
+                            "META-INF/native/libio_lograft_shaded_netty_transport_native_epoll_aarch_64.so");
         }
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,21 @@ class NativeLibrariesTest {
                     .startsWith("error: UNSUPPORTED_COMPRESSION: ")
                     .contains("the native library of " + codec, "java.io.tmpdir=/proc");
         }
+    }
+
+    @Test
+    void arm64HasEachLibraryOfX86() {
+        assertThat(librariesFor("aarch64"))
+                .contains("libnetty_transport_native_epoll_.so")
+                .containsExactlyInAnyOrderElementsOf(librariesFor("x86_64"));
+    }
+
+    /** Returns the names of the files without the processor's. */
+    private static List<String> librariesFor(String processor) {
+        Path libraries = Shell.ROOT.resolve("cli/target/dist/lib/native/" + processor);
+        return Stream.of(libraries.toFile().list())
+                .map(name -> name.replaceFirst("x86_64|aarch_64|linux64|linux-aarch64", ""))
+                .toList();
     }
 
     @Test

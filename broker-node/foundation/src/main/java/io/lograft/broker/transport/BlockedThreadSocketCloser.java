@@ -5,13 +5,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -21,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Shuts down the sockets of a blocked network thread, which can neither serve nor close its connections. A Kafka client
  * would otherwise wait for its request timeout before it looks for the new leader.
  *
- * <p>Only the socket is shut down here. The blocked thread closes the Netty channel once it runs again. The shutdown
- * needs Netty's native transport, so it works only on Linux.
+ * <p>Only the socket is shut down here. The blocked thread closes the Netty channel once it runs again. Netty's own
+ * methods would wait for that thread, so this class uses the native socket or the JDK's channel beneath them.
  */
 public final class BlockedThreadSocketCloser {
     /** The interval between calls of {@link #tick}. A thread that runs no task within it counts as blocked. */
@@ -82,14 +85,14 @@ public final class BlockedThreadSocketCloser {
         for (Channel connection : List.copyOf(connections)) {
             if (isNew || blocked.contains(connection.eventLoop())) {
                 connections.remove(connection);
-                socketOf(connection).ifPresent(BlockedThreadSocketCloser::shutDown);
+                shutDown(connection);
             } else {
                 ping(connection.eventLoop());
             }
         }
         for (Channel port : ports) {
             if (port.isActive() && blocked.contains(port.eventLoop())) {
-                socketOf(port).ifPresent(BlockedThreadSocketCloser::refuseWaiting);
+                refuseWaiting(port);
             } else if (port.isActive()) {
                 ping(port.eventLoop());
             }
@@ -102,33 +105,47 @@ public final class BlockedThreadSocketCloser {
         }
     }
 
-    private static Optional<Socket> socketOf(Channel channel) {
-        return channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket
-                ? Optional.of(socket)
-                : Optional.empty();
-    }
-
     /** The input stays open, so that the thread learns of the client's close in the usual way. */
-    private static void shutDown(Socket connection) {
+    private static void shutDown(Channel connection) {
         try {
-            connection.shutdown(false, true);
+            if (connection instanceof UnixChannel unix) {
+                ((Socket) unix.fd()).shutdown(false, true);
+            } else {
+                ((SocketChannel) jdkChannelOf(connection)).shutdownOutput();
+            }
         } catch (IOException | NotYetConnectedException gone) {
             LOG.debug("a connection of a blocked thread has ended already: {}", gone.toString());
         }
     }
 
     /** The kernel completes connections for a thread that accepts none, so their clients would wait too. */
-    private static void refuseWaiting(Socket port) {
+    private static void refuseWaiting(Channel port) {
         try {
             for (int i = 0; i < REFUSALS_PER_TICK_MAX; i++) {
-                int accepted = port.accept(new byte[ADDRESS_BYTES]);
-                if (accepted < 0) {
+                if (!refuseOne(port)) {
                     return;
                 }
-                new FileDescriptor(accepted).close();
             }
         } catch (IOException failed) {
             LOG.debug("cannot refuse the connections that wait for a blocked thread: {}", failed.toString());
         }
+    }
+
+    /** Returns false if no connection waits. */
+    private static boolean refuseOne(Channel port) throws IOException {
+        if (port instanceof UnixChannel unix) {
+            int accepted = ((Socket) unix.fd()).accept(new byte[ADDRESS_BYTES]);
+            if (accepted >= 0) {
+                new FileDescriptor(accepted).close();
+            }
+            return accepted >= 0;
+        }
+        try (SocketChannel accepted = ((ServerSocketChannel) jdkChannelOf(port)).accept()) {
+            return accepted != null;
+        }
+    }
+
+    private static SelectableChannel jdkChannelOf(Channel channel) {
+        return ((AbstractNioChannel) channel).unsafe().ch();
     }
 }

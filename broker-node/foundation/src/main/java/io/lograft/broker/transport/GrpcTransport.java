@@ -25,13 +25,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -98,7 +91,11 @@ public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable 
     }
 
     GrpcTransport(int threads, ConnectionAdmission admission, Duration tickInterval) {
-        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, admission, tickInterval);
+        this(threads, NetworkTransport.ofThisMachine(), admission, tickInterval);
+    }
+
+    GrpcTransport(int threads, NetworkTransport kind, ConnectionAdmission admission, Duration tickInterval) {
+        this(threads, kind, Optional.empty(), NettyChannelBuilder::usePlaintext, admission, tickInterval);
     }
 
     /**
@@ -111,6 +108,7 @@ public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable 
         brokerIdHeader.put(CallHeaders.PLAINTEXT_BROKER, self.toString());
         return new GrpcTransport(
                 threads,
+                NetworkTransport.ofThisMachine(),
                 tls,
                 channel -> mode == SecurityMode.REQUIRED
                         ? channel.sslContext(tls.orElseThrow().dialling())
@@ -121,6 +119,7 @@ public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable 
 
     private GrpcTransport(
             int threads,
+            NetworkTransport kind,
             Optional<BrokerTls> tls,
             UnaryOperator<NettyChannelBuilder> dialling,
             ConnectionAdmission admission,
@@ -129,16 +128,9 @@ public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable 
         this.tickInterval = tickInterval;
         this.tls = tls;
         this.dialling = dialling;
-        IoHandlerFactory polling;
-        if (Epoll.isAvailable()) {
-            polling = EpollIoHandler.newFactory();
-            serverSockets = () -> blockedSockets.register(new EpollServerSocketChannel());
-            sockets = EpollSocketChannel::new;
-        } else {
-            polling = NioIoHandler.newFactory();
-            serverSockets = NioServerSocketChannel::new;
-            sockets = NioSocketChannel::new;
-        }
+        IoHandlerFactory polling = kind.newPolling();
+        serverSockets = () -> blockedSockets.register(kind.newPort());
+        sockets = kind::newConnection;
         eventLoops = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("network"), polling);
         heartbeatLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("heartbeat"), polling);
         httpLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http-sockets"), polling);
@@ -258,6 +250,7 @@ public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable 
      *
      * <p>An unresponsive connection is closed after a few seconds: the kernel times out unacknowledged data, and pings
      * check an idle connection. Otherwise recovery from a network outage could take as long again as the outage.
+     * Without epoll there are only the pings, which need 13 seconds.
      */
     @Override
     public ManagedChannel channel(String host, int port) {
