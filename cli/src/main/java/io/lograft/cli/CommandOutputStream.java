@@ -6,16 +6,12 @@ import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /**
  * The UTF-8 stream to which a CLI command prints its results. Unlike a plain PrintStream it keeps the cause of a failed
  * write, to distinguish a full disk, which is an error, from a closed pipe, which is not.
  */
 public final class CommandOutputStream extends EscapingPrintStream {
-    private static final Path STDOUT = Path.of("/proc/self/fd/1");
-
     private final FirstFailure target;
 
     private CommandOutputStream(FirstFailure target) {
@@ -30,17 +26,8 @@ public final class CommandOutputStream extends EscapingPrintStream {
 
     /** Prints to the standard output of the process. */
     public static CommandOutputStream standard() {
-        return new CommandOutputStream(
-                new FirstFailure(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), isPipe()));
-    }
-
-    /** Returns true if this process's standard output is a pipe. Always returns false on systems other than Linux. */
-    public static boolean isPipe() {
-        try {
-            return Files.readSymbolicLink(STDOUT).toString().startsWith("pipe:");
-        } catch (IOException | UnsupportedOperationException e) {
-            return false; // Another system than Linux: the message of the failure tells.
-        }
+        return new CommandOutputStream(new FirstFailure(
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), StandardStream.OUTPUT.isPipe()));
     }
 
     /** Prints a table with aligned columns. */

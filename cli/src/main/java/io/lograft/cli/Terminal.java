@@ -5,34 +5,36 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Detects whether the CLI's standard streams are terminals, and prompts for confirmation. */
 public final class Terminal {
-    private static final Path STDIN = Path.of("/proc/self/fd/0");
-    private static final Path STDOUT = Path.of("/proc/self/fd/1");
-    private static final Path STDERR = Path.of("/proc/self/fd/2");
-
     private Terminal() {}
 
     /** Returns true if stderr, where progress is shown, is a terminal. Returns false if that cannot be determined. */
     public static boolean isStderrTerminal() {
-        return isTerminal(STDERR);
+        return StandardStream.ERROR.isTerminal().orElse(false);
     }
 
     public static boolean isStdoutTerminal() {
-        return isTerminal(STDOUT);
+        return StandardStream.OUTPUT.isTerminal().orElse(false);
     }
 
     public static boolean isStdinTerminal() {
-        return isTerminal(STDIN);
+        return StandardStream.INPUT.isTerminal().orElse(false);
     }
 
-    /** Returns true if the user can be prompted: both stdin and stdout are terminals. */
+    /**
+     * Returns true if a destructive command must ask first, because stdin and stdout are terminals. A stream about which
+     * the system says nothing counts as a terminal, since a needless question costs less than a missing one.
+     */
     public static boolean isInteractive() {
-        return isTerminal(STDIN) && isTerminal(STDOUT);
+        return isInteractive(StandardStream.INPUT.isTerminal(), StandardStream.OUTPUT.isTerminal());
+    }
+
+    static boolean isInteractive(Optional<Boolean> isInputTerminal, Optional<Boolean> isOutputTerminal) {
+        return isInputTerminal.orElse(true) && isOutputTerminal.orElse(true);
     }
 
     /** Asks, and waits for a line; anything but yes is a no. */
@@ -44,15 +46,6 @@ public final class Terminal {
             return answer != null && answer.strip().toLowerCase(Locale.ROOT).matches("y|yes");
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    private static boolean isTerminal(Path stream) {
-        try {
-            String target = Files.readSymbolicLink(stream).toString();
-            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
-        } catch (IOException | UnsupportedOperationException e) {
-            return false; // Another system than Linux: plain lines do there.
         }
     }
 }

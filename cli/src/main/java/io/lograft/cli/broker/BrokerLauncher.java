@@ -36,10 +36,7 @@ public final class BrokerLauncher {
      * @param shadowed configuration keys that the environment must not override
      */
     public static Process start(List<String> arguments, Path output, Set<String> shadowed) throws IOException {
-        List<String> command = new ArrayList<>();
-        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-            command.add("/usr/bin/setsid");
-        }
+        List<String> command = new ArrayList<>(inNewSession());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         String flags = System.getProperty(FLAGS_PROPERTY, "");
         command.addAll(flags.isBlank() ? DEFAULT_FLAGS : flags.lines().toList());
@@ -56,5 +53,16 @@ public final class BrokerLauncher {
         shadowed.forEach(key -> builder.environment()
                 .remove("LOGRAFT_" + key.toUpperCase(Locale.ROOT).replace('.', '_')));
         return builder.start();
+    }
+
+    /** Returns the words that run the rest of a command in a new session. macOS has no setsid, but it has Perl. */
+    private static List<String> inNewSession() {
+        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
+            return List.of("/usr/bin/setsid");
+        }
+        if (Files.isExecutable(Path.of("/usr/bin/perl"))) {
+            return List.of("/usr/bin/perl", "-MPOSIX=setsid", "-e", "setsid; exec @ARGV or die \"$ARGV[0]: $!\\n\"");
+        }
+        return List.of();
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.cli.consume;
 
-import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.StandardStream;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoRegistration;
@@ -17,17 +17,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Detects that the process reading stdout has exited, as {@code head} does. A failed write would reveal that too, but
- * an idle {@code consume} writes nothing. Works only for pipes, and only on Linux.
+ * an idle {@code consume} writes nothing. Works only for pipes. It uses epoll, which the client has loaded
+ * already. Without epoll it asks the C library each time.
  */
 final class BrokenPipeDetector implements AutoCloseable {
     private static final int STANDARD_OUTPUT = 1;
 
     private final CountDownLatch gone = new CountDownLatch(1);
-    /** Null where there is nothing to watch. */
+    private final boolean isPipe = StandardStream.OUTPUT.isPipe();
+    /** Null if the output is no pipe, or if there is no epoll. */
     private final IoEventLoopGroup loop;
 
     BrokenPipeDetector() {
-        loop = CommandOutputStream.isPipe() && Epoll.isAvailable()
+        loop = isPipe && Epoll.isAvailable()
                 ? new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("output-watch", true), EpollIoHandler.newFactory())
                 : null;
@@ -42,13 +44,13 @@ final class BrokenPipeDetector implements AutoCloseable {
 
     /** Returns true if the process that read standard output has gone. */
     boolean isReaderGone() {
-        return gone.getCount() == 0;
+        return loop == null ? isPipe && StandardStream.OUTPUT.hasLostReader() : gone.getCount() == 0;
     }
 
     /** Waits up to this long for the reader to exit, and returns whether it has. */
     boolean isReaderGoneWithin(long timeMs) {
         try {
-            return loop != null && gone.await(timeMs, TimeUnit.MILLISECONDS);
+            return isPipe && (isReaderGone() || gone.await(timeMs, TimeUnit.MILLISECONDS) || isReaderGone());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return isReaderGone();
