@@ -14,6 +14,7 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
+import io.lograft.testing.FreePorts;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,6 +87,44 @@ class ImageJavaTest {
 
         assertThat(present.lines().map(line -> line.replaceFirst("@.*", "")))
                 .contains(needed.strip().split(",", -1));
+    }
+
+    /** Monitoring tools add agents by {@code JAVA_TOOL_OPTIONS}, and Kerberos finds a KDC by its record in DNS. */
+    @Test
+    void startsWithAnAgentAndWithJmxAndHasTheProviderForDns() throws Exception {
+        Files.writeString(directory.resolve("Probe.java"), """
+                import java.rmi.registry.LocateRegistry;
+                import javax.management.remote.rmi.*;
+
+                public class Probe {
+                    public static void premain(String options) {
+                        System.out.println("the agent runs");
+                    }
+
+                    public static void main(String[] args) throws Exception {
+                        var registry = LocateRegistry.getRegistry("127.0.0.1", Integer.parseInt(args[0]));
+                        try (var jmx = new RMIConnector((RMIServer) registry.lookup("jmxrmi"), null)) {
+                            jmx.connect();
+                            System.out.println("JMX has " + jmx.getMBeanServerConnection().getMBeanCount() + " beans");
+                        }
+                        System.out.println(javax.naming.spi.NamingManager.getURLContext("dns", null));
+                    }
+                }
+                """);
+        Files.writeString(directory.resolve("manifest"), "Premain-Class: Probe\n");
+        String jdk = System.getProperty("java.home");
+        shell = Shell.inRoot().in(directory);
+        run(jdk + "/bin/javac Probe.java && " + jdk + "/bin/jar -cfm agent.jar manifest Probe.class");
+        int port = FreePorts.forBrokers(1);
+        String jmx = " -Dcom.sun.management.jmxremote.";
+        shell = shell.with(
+                "JAVA_TOOL_OPTIONS",
+                "-javaagent:agent.jar -Djava.rmi.server.hostname=127.0.0.1" + jmx
+                        + String.join(jmx, "host=127.0.0.1", "port=" + port, "authenticate=false", "ssl=false"));
+
+        assertThat(run(java + "/bin/java Probe " + port))
+                .contains("the agent runs", "dnsURLContext")
+                .containsPattern("JMX has [1-9]");
     }
 
     @Test
