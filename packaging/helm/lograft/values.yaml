@@ -25,7 +25,8 @@ extraSecrets: []
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
-# Further options of the broker's JVM. The heap follows from the memory limit.
+# Further options of the broker's JVM. The heap follows from the memory limit. Commands in a broker's pod get them too, except -Xms,
+# agents and JMX.
 javaOptions: ""
 
 security:

@@ -52,14 +52,38 @@ class LauncherTest {
 
     @Test
     void findsAJdkWhereMacOsKeepsIt() throws Exception {
-        Path jdk = directory.resolve("Library/Java/JavaVirtualMachines/some-99.jdk/Contents/Home");
-        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho \"$0\"\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99.0.1\"\n");
+        Path jdk = jdkOfAMac("25.99.1");
 
-        Shell onAMac = shell.with("HOME", directory.toString()).with("LOGRAFT_AOT", "off");
-        assertThat(onAMac.run(TIMEOUT, LAUNCHER, "--version").orFail()).isEqualTo(java + "\n");
+        assertThat(chosenJdk("")).isEqualTo(jdk);
+    }
+
+    @Test
+    void prefersJavaHomeAndThenJdk25ToANewerJdk() throws Exception {
+        Path tested = jdkOfAMac("25.99.1");
+        Path newer = jdkOfAMac("99.0.1");
+        Path older = jdkOfAMac("25.0.0");
+
+        assertThat(chosenJdk("")).isEqualTo(tested);
+        assertThat(chosenJdk(older.toString())).isEqualTo(older);
+        assertThat(chosenJdk(newer.toString())).isEqualTo(newer);
+        assertThat(chosenJdk(jdkOfAMac("21.0.1").toString())).isEqualTo(tested);
+    }
+
+    /** Makes a JDK whose java prints the JDK's directory. */
+    private Path jdkOfAMac(String version) throws Exception {
+        Path jdk = directory.resolve("Library/Java/JavaVirtualMachines/" + version + ".jdk/Contents/Home");
+        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"${0%/bin/java}\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        return jdk;
+    }
+
+    private Path chosenJdk(String javaHome) throws Exception {
+        Shell onAMac = shell.with("HOME", directory.toString())
+                .with("JAVA_HOME", javaHome)
+                .with("LOGRAFT_AOT", "off");
+        return Path.of(onAMac.run(TIMEOUT, LAUNCHER, "--version").orFail().strip());
     }
 
     /** macOS has bash 3.2, and the commands of BSD. */
@@ -245,6 +269,36 @@ class LauncherTest {
                         .orFail())
                 .contains("UseZGC")
                 .doesNotContain("UseSerialGC");
+    }
+
+    @Test
+    void theInitialHeapOfABrokerDoesNotStopACommand() throws Exception {
+        assertThat(shell.with("LOGRAFT_JAVA_OPTS", "-Xms512m -XX:+PrintCommandLineFlags")
+                        .run(TIMEOUT, LAUNCHER, "--version")
+                        .orFail())
+                .contains("MaxHeapSize=" + (256 << 20), "lograft ");
+    }
+
+    @Test
+    void inAContainerOnlyTheBrokerGetsItsInitialHeapAndItsAgents() throws Exception {
+        String options = "-Xms9g -javaagent:exporter.jar -Dcom.sun.management.jmxremote.port=9999 -Dkept=1";
+        String launcher = "-c 'LOGRAFT_JAVA_OPTS=\"" + options + "\" sh docker/lograft ";
+
+        assertThat(image("echo \"$@\"", launcher + "topic list'").orFail())
+                .contains("-Dkept=1")
+                .doesNotContain("-Xms", "-javaagent", "jmxremote");
+        assertThat(image("echo \"$@\"", launcher + "broker start'").orFail()).contains("-Xmx9g", options);
+        assertThat(image("echo \"$@\"", launcher + "table run'").orFail()).contains("-Xmx9g", options);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Xms256m, -Xmx512m", "-Xms2g, -Xmx2g", "-XX:InitialHeapSize=524289k, -Xmx524289k", "-Xmsx, -Xmx512m"})
+    void theMaximumHeapIsNotBelowTheInitialOne(String option, String expected) throws Exception {
+        assertThat(Shell.inRoot()
+                        .with("LOGRAFT_JAVA_OPTS", option)
+                        .run(TIMEOUT, "sh", "-c", ". bin/jvm-options; options_for 2 4096; echo $heap_options")
+                        .orFail())
+                .isEqualTo("-Xms32m " + expected + "\n");
     }
 
     @ParameterizedTest
