@@ -4,6 +4,7 @@ import io.lograft.broker.remote.s3.S3Store;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
+import io.lograft.model.Backoff;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,6 +24,9 @@ public final class S3TableFileStore implements TableFileStore {
 
     /** Requests are retried, because a failure forces a whole round to be repeated. */
     private static final int ATTEMPTS = 3;
+
+    /** A store that answers "503 SlowDown" would refuse an immediate retry too. */
+    private static final Backoff BACKOFF = new Backoff(500, 1_000);
 
     private final S3ConnectionSettings access;
 
@@ -107,14 +111,37 @@ public final class S3TableFileStore implements TableFileStore {
             throw new IOException(fault.get());
         }
         S3Store bucket = buckets.computeIfAbsent(bucketUrl, first -> S3Store.open(first, access));
+        return withRetries(() -> call.on(bucket, parts.group(2)), Thread::sleep);
+    }
+
+    interface Request<T> {
+        T send() throws ObjectStoreException;
+    }
+
+    interface Sleeper {
+        void sleep(long ms) throws InterruptedException;
+    }
+
+    static <T> T withRetries(Request<T> request, Sleeper sleeper) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return call.on(bucket, parts.group(2));
+                return request.send();
             } catch (ObjectStoreException failed) {
-                if (attempt == ATTEMPTS) {
+                if (attempt == ATTEMPTS || !hasSlept(sleeper, BACKOFF.delayMs(attempt))) {
                     throw new IOException(failed.getMessage(), failed);
                 }
             }
+        }
+    }
+
+    /** Returns false if the thread was interrupted. */
+    private static boolean hasSlept(Sleeper sleeper, long ms) {
+        try {
+            sleeper.sleep(ms);
+            return true;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 
