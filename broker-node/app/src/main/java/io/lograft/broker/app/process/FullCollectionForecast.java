@@ -15,6 +15,9 @@ final class FullCollectionForecast {
     /** What one core is assumed to need for a heap of small objects, until a full collection has been timed. */
     private static final double MS_PER_MIB = 4;
 
+    /** A container without a CPU limit sees all cores of its node, but it may get few of them. */
+    private static final double ASSUMED_CORES_MAX = 2;
+
     /** State grows in small steps, also beside heavy traffic. So only a larger step can be put down to records. */
     private static final long RECORDS_STEP_BYTES_MIN = 2L << 20;
 
@@ -65,7 +68,7 @@ final class FullCollectionForecast {
 
     /** A smaller live heap does not shorten the forecast, because a pause can also be long for lack of CPU time. */
     double pauseMs() {
-        double assumedMs = (liveBytes >> 20) * MS_PER_MIB / collectorCores;
+        double assumedMs = (liveBytes >> 20) * MS_PER_MIB / Math.min(collectorCores, ASSUMED_CORES_MAX);
         double expectedMs = previous.latestPause()
                 .map(pause -> pause.ms() * Math.max(1, liveBytes / (double) Math.max(1, pause.liveBytes())))
                 .orElse(assumedMs);

@@ -58,6 +58,12 @@ final class FullCollectionForecastTest {
     }
 
     @Test
+    void theFirstGuessDoesNotCountOnAllCoresOfALargeNode() {
+        assertThat(new FullCollectionForecast(63, untimed(1_000, 0), 0).pauseMs())
+                .isEqualTo(2_000);
+    }
+
+    @Test
     void aShortPauseProvesNothingWithinAQuota() {
         Heap heap = new Heap(30 * MIB, 30 * MIB, Optional.of(new Pause(20, 30 * MIB)));
 
