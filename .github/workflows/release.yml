@@ -17,20 +17,26 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
+          fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 20
       - run: sudo .ci/install
+      # "make release" demands that the whole suite has passed for this tree.
+      - uses: actions/download-artifact@v7
+        with:
+          name: passed
+          path: target/passed
       # Helm and Docker are part of the runner's image.
       - run: make release release-image
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: release
           if-no-files-found: error

@@ -1,0 +1,21 @@
+# Proposes new versions of the product's libraries and of the workflows' actions.
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    # Each pull request runs the gate, so the small steps come together.
+    groups:
+      libraries:
+        update-types: [minor, patch]
+    ignore:
+      # The SDK is compiled against the oldest version that it supports.
+      - dependency-name: io.micrometer:micrometer-core
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      actions:
+        patterns: ['*']

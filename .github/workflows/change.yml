@@ -1,0 +1,76 @@
+# For each change: the gate on Linux on x86-64, and the quick run on the other machines that Lograft supports.
+name: Change
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: change-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Released versions are built from their commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      # bin/test installs the control plane of Kubernetes and SeaweedFS with it.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: sudo --preserve-env=JAVA_HOME env "PATH=$PATH" .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs
+          path: target/*.log
+
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04-arm, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      # The launcher runs first, while a Mac has only its own bash and commands.
+      - run: /bin/bash bin/lograft quickstart --once
+        env:
+          LOGRAFT_AOT: 'off'
+      - name: Install the GNU commands that bin/test uses
+        if: runner.os == 'macOS'
+        run: |
+          brew install bash coreutils findutils gnu-sed grep
+          for formula in coreutils findutils gnu-sed grep; do
+            echo "$(brew --prefix "$formula")/libexec/gnubin" >> "$GITHUB_PATH"
+          done
+      # With CI=true, bin/test would demand the programs of all linters, which the gate has run.
+      - run: CI=false bin/test
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-${{ matrix.runner }}
+          path: target/*.log
