@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -222,6 +224,7 @@ class BrokerMainTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have no address 127.0.0.2")
     void aBrokerInTheBackgroundIsNotTakenForAnotherOneAtItsPort() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
             String taken = "http://127.0.0.2:" + other.getLocalPort();

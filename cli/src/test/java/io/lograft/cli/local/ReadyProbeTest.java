@@ -14,10 +14,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class ReadyProbeTest {
     /** Linux has the whole network 127.0.0.0/8 on this machine: a listener there is not at 127.0.0.1. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have no address 127.0.0.2")
     void asksWhereTheBrokerListens() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.2"), 0), 1);
         int[] status = {503};
