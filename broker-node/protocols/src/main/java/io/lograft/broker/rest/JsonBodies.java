@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.text.JsonSurrogateEscapes;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.io.IOException;
@@ -131,7 +132,11 @@ final class JsonBodies {
 
     /** Only the parser for text takes half of a pair in a name, and only that for bytes takes overlong UTF-8. */
     private static JsonParser unmaskedParser(ByteString value) throws IOException {
-        return value.isValidUtf8() ? FACTORY.createParser(value.toStringUtf8()) : byteParser(value.newInput());
+        return value.isValidUtf8() ? textParser(value.toStringUtf8()) : byteParser(value.newInput());
+    }
+
+    private static JsonParser textParser(String text) throws IOException {
+        return FACTORY.createParser(JsonSurrogateEscapes.unescape(text));
     }
 
     /**
@@ -171,7 +176,7 @@ final class JsonBodies {
 
     /** Returns true if the text is exactly one JSON value. */
     static boolean isValue(String text) {
-        try (JsonParser json = FACTORY.createParser(text)) {
+        try (JsonParser json = textParser(text)) {
             return json.nextToken() != null && json.skipChildren().nextToken() == null;
         } catch (IOException malformed) {
             return false;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import io.lograft.broker.schema.format.PayloadDecodeException;
+import io.lograft.broker.text.JsonSurrogateEscapes;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -29,7 +30,7 @@ final class JsonTreeParser {
     private JsonTreeParser() {}
 
     static JsonNode schema(String text) throws IOException {
-        return USUAL.readTree(text);
+        return USUAL.readTree(JsonSurrogateEscapes.unescape(text));
     }
 
     /** Deserializers take only UTF-8 without a byte order mark. In draft 4, 1.0 is no integer. */
@@ -40,7 +41,8 @@ final class JsonTreeParser {
             if (text.startsWith("\uFEFF")) {
                 throw new PayloadDecodeException("it begins with a byte order mark");
             }
-            JsonNode document = (draft == JsonSchemaDraftVersion.V4 ? OF_DRAFT_4 : USUAL).readTree(text);
+            JsonNode document = (draft == JsonSchemaDraftVersion.V4 ? OF_DRAFT_4 : USUAL)
+                    .readTree(JsonSurrogateEscapes.unescape(text));
             if (document.isMissingNode()) {
                 throw new PayloadDecodeException("it is empty, which is not valid JSON");
             }

@@ -41,6 +41,12 @@ public final class AvroSchemaTest {
 
     private static final String DECIMAL = "{'type':'bytes','logicalType':'decimal','precision':9,'scale':2}";
 
+    @Test
+    void theNameOfAPropertyMayHaveHalfOfASurrogatePair() throws Exception {
+        assertThat(Schemas.parsed(SchemaFormat.AVRO, json("{'type':'int','\\ud83d':1}")))
+                .isInstanceOf(AvroSchema.class);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             true  | 'string' | {'type':'string'}
