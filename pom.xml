@@ -103,7 +103,7 @@
          The first three profiles select other tests. -->
     <unit.tags>any()|none()</unit.tags>
     <process.tags>quick</process.tags>
-    <tests.excluded>slow,long,programs,${tests.unchecked},${tests.demanding}</tests.excluded>
+    <tests.excluded>slow,long,${tests.unchecked},${tests.demanding}</tests.excluded>
     <!-- The architecture rules run with the other checks. -->
     <tests.unchecked>lint</tests.unchecked>
     <!-- In the quick run, a seeded test has one seed. -->
@@ -329,7 +329,7 @@
       <properties>
         <unit.tags>seeded</unit.tags>
         <process.tags>seeded</process.tags>
-        <tests.excluded>programs,${tests.demanding}</tests.excluded>
+        <tests.excluded>${tests.demanding}</tests.excluded>
         <tests.quick>false</tests.quick>
       </properties>
     </profile>

@@ -30,7 +30,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
-      # bin/test installs the control plane of Kubernetes and SeaweedFS with it.
+      # bin/test installs Helm and grpcurl with it.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -56,19 +56,12 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      # The launcher runs first, while a Mac has only its own bash and commands.
+      # On a Mac, /bin/bash is the old version that every user has.
       - run: /bin/bash bin/lograft quickstart --once
         env:
           LOGRAFT_AOT: 'off'
-      - name: Install the GNU commands that bin/test uses
-        if: runner.os == 'macOS'
-        run: |
-          brew install bash coreutils findutils gnu-sed grep
-          for formula in coreutils findutils gnu-sed grep; do
-            echo "$(brew --prefix "$formula")/libexec/gnubin" >> "$GITHUB_PATH"
-          done
       # With CI=true, bin/test would demand the programs of all linters, which the gate has run.
-      - run: CI=false bin/test
+      - run: CI=false /bin/bash bin/test
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

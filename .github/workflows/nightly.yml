@@ -32,7 +32,7 @@ jobs:
         with:
           init-shell: none
       - run: sudo --preserve-env=JAVA_HOME env "PATH=$PATH" .ci/run soak
-      # "make release" demands these records of the parts that have passed.
+      # "make release" reads these records of the parts that have passed.
       - uses: actions/upload-artifact@v6
         with:
           name: passed

@@ -29,7 +29,7 @@ jobs:
         with:
           node-version: 20
       - run: sudo .ci/install
-      # "make release" demands that the whole suite has passed for this tree.
+      # "make release" names the parts of the whole suite that have no record for this tree.
       - uses: actions/download-artifact@v7
         with:
           name: passed

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The programs in Python and JavaScript that a new user copies from the manual. Each runs twice. */
 @Tag("clients")
-@Tag("programs")
 class FirstScriptsTest {
     private static final String PACKAGES = "docs/guides/python-and-node.md";
 

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  * TLS and a password, while their broker is killed. Both also set up and run an application of their own. The programs in {@code src/test/packages} check what they read.
  */
 @Tag("clients")
-@Tag("programs")
 class PackagesTest {
     private static final Duration WAIT = Duration.ofMinutes(5);
     private static final List<String> FEW_PARTITIONS = List.of(

@@ -47,7 +47,6 @@ class FirstCommandsTest {
     }
 
     @ParameterizedTest
-    @Tag("programs")
     @ValueSource(
             strings = {
                 "broker start -c",

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * target/transaction-soak}.
  */
 @Tag("faults")
-@Tag("programs")
 @Tag("long")
 class TransactionSoakTest {
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);

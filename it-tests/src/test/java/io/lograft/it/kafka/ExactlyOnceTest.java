@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Node.js and Python commit and abort. A case can be run alone: {@code bin/test ExactlyOnceTest#flink}.
  */
 @Tag("kafka")
-@Tag("programs")
 class ExactlyOnceTest {
     /** What the applications print stays here. */
     private static final Path PRINTED = Path.of("target", "exactly-once");

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The examples for Kafka Streams and Connect create their topics under the topic policy that the manual shows. */
 @Tag("kafka")
-@Tag("programs")
 @Tag("long")
 class FrameworksUnderPolicyTest {
     private static final String COMMAND = "bin/lograft ";

@@ -48,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
  * fails, the applications move to the west, and later back.
  */
 @Tag("kafka")
-@Tag("programs")
 @OrderedStories
 @Tag("long")
 class FailoverAndBackTest {

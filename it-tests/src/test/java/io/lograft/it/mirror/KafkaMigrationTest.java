@@ -46,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves from a real Kafka with the commands of the guide, while it is written to and brokers of both sides are killed. */
 @Tag("kafka")
-@Tag("programs")
 @Tag("long")
 class KafkaMigrationTest {
     private static final Path GUIDE = Shell.ROOT.resolve("docs/guides/coming-from-kafka.md");

@@ -43,7 +43,6 @@ class SecureClusterTest {
     class SigningIn extends SignInCases {}
 
     @Nested
-    @Tag("programs")
     class OtherClients extends OtherClientCases {}
 
     @Nested

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,7 +144,6 @@ abstract class SignInCases {
     }
 
     @Test
-    @Tag("programs")
     void aPasswordComesFromStandardInputAndIsInNoDump() throws Exception {
         Shell shell = Shell.asBuilt()
                 .with("LOGRAFT_BOOTSTRAP", cluster.brokers.bootstrap())
@@ -173,7 +171,6 @@ abstract class SignInCases {
     }
 
     @Test
-    @Tag("programs")
     void httpKnowsTheSameUsersAndTheirHosts() throws Exception {
         String bearer = "Authorization: Bearer " + cluster.token("scraper", Duration.ofHours(1));
         cluster.operator.runs("security grant scraper describe cluster --host 127.0.0.7");
@@ -206,7 +203,6 @@ abstract class SignInCases {
     }
 
     @Test
-    @Tag("programs")
     void opensslVerifiesEveryPort() throws Exception {
         Path own = cluster.files.broker(2);
         for (int port = 0; port < 4; port++) {

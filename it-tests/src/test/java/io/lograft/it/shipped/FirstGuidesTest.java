@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("commands")
 @Tag("root")
-@Tag("programs")
 class FirstGuidesTest {
     @TempDir
     Path directory;

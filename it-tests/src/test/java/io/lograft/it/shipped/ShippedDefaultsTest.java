@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Brokers on a host, with the defaults that the other tests always replace. */
 @Tag("operations")
 @Tag("root")
-@Tag("programs")
 class ShippedDefaultsTest {
     @TempDir
     Path directory;

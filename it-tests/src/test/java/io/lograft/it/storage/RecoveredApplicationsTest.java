@@ -46,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
  * results. They have a backlog at the position that the recovery returns to, and Streams has purged it since.
  */
 @Tag("storage")
-@Tag("programs")
 @Tag("long")
 class RecoveredApplicationsTest {
     private static final int FINISHED = 10;
