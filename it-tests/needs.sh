@@ -2,7 +2,6 @@
 # shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants
 
 # The JUnit tags of the tests with large outside programs. The gate neither installs nor runs them.
-# shellcheck disable=SC2034  # bin/test reads it
 readonly outside_programs=seaweedfs,pyiceberg,spark,postgresql,serializers
 
 # wants_all_of PART: true if the part runs with its outside programs.
@@ -202,51 +201,39 @@ hosts_are_possible() {
   return "$status"
 }
 
+# is_wanted_tag TAG: true if a class of a wanted part has tests with this tag, and this run has such tests at all.
+is_wanted_tag() {
+  local part
+  [[ $size == all || ,$outside_programs, != *,$1,* ]] || return 1
+  while read -r part; do
+    if wants "$part"; then return 0; fi
+  done < <(grep -rlF "@Tag(\"$1\")" it-tests/src/test/java | xargs sed -n 's/^@Tag("\(.*\)")$/\1/p')
+  return 1
+}
+
+# leave_out TAG WHAT: adds the tag to `tags`, and says so if this run would have had such tests.
+leave_out() {
+  tags+=,$1
+  if is_wanted_tag "$1"; then echo "Left out: $2" >&2; fi
+}
+
 # Prints the JUnit tags of the tests that cannot run on this machine, and says why on standard error.
 tags_to_leave_out() {
   local tags=none program
-  if ! hosts_are_possible; then
-    echo "Left out: tests of network faults, of a full disk and of the default ports. They need root, network namespaces, iproute2 and iptables." >&2
-    tags+=,root
-  fi
-  if (($(node -p 'parseInt(process.versions.node).toString()') < 20)); then
-    echo "Left out: the tests of the console. They need Node 20 or later." >&2
-    tags+=,chromium
-  fi
+  hosts_are_possible ||
+    leave_out root 'tests of network faults, of a full disk and of the default ports. They need root, network namespaces, iproute2 and iptables.'
+  (($(node -p 'parseInt(process.versions.node).toString()') >= 20)) || leave_out chromium 'the tests of the console. They need Node 20 or later.'
   for program in chromium prometheus; do
-    if ! type -P "$program" > /dev/null; then
-      echo "Left out: the tests that need $program." >&2
-      tags+=,$program
-    fi
+    type -P "$program" > /dev/null || leave_out "$program" "the tests that need $program."
   done
-  if wants packaging && ! has_kubernetes; then
-    echo "Left out: the tests of the Helm chart. They need helm, etcd, kube-apiserver and kube-controller-manager, or micromamba." >&2
-    tags+=,kubernetes
-  fi
-  if wants_kdc && ! { has_kdc && type -P kinit > /dev/null; }; then
-    echo "Left out: the tests of Kerberos. They need Debian's packages krb5-kdc and krb5-user." >&2
-    tags+=,kerberos
-  fi
-  if wants commands && ! has_locales; then
-    echo "Left out: the tests in other locales. They need Debian's packages locales and libc-l10n." >&2
-    tags+=,locales
-  fi
-  if wants_all_of storage && ! type -P weed > /dev/null; then
-    echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
-    tags+=,seaweedfs
-  fi
-  if wants_all_of storage && ! has_pyiceberg; then
-    echo "Left out: the tests in which pyiceberg reads tables. They need micromamba." >&2
-    tags+=,pyiceberg
-  fi
-  if wants_all_of storage && ! has_postgresql; then
-    echo "Left out: the test of Debezium's changes in a table. It needs Debian's package postgresql." >&2
-    tags+=,postgresql
-  fi
-  if wants_all_of kafka && ! has_serializers; then
-    echo "Left out: the tests of the schema registry with unchanged serializers. They need micromamba." >&2
-    tags+=,serializers
-  fi
+  has_kubernetes ||
+    leave_out kubernetes 'the tests of the Helm chart. They need helm, etcd, kube-apiserver and kube-controller-manager, or micromamba.'
+  { has_kdc && type -P kinit > /dev/null; } || leave_out kerberos "the tests of Kerberos. They need Debian's packages krb5-kdc and krb5-user."
+  has_locales || leave_out locales "the tests in other locales. They need Debian's packages locales and libc-l10n."
+  type -P weed > /dev/null || leave_out seaweedfs 'the tests against SeaweedFS. They need its program weed, or micromamba.'
+  has_pyiceberg || leave_out pyiceberg 'the tests in which pyiceberg reads tables. They need micromamba.'
+  has_postgresql || leave_out postgresql "the test of Debezium's changes in a table. It needs Debian's package postgresql."
+  has_serializers || leave_out serializers 'the tests of the schema registry with unchanged serializers. They need micromamba.'
   echo "$tags"
 }
 

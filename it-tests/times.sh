@@ -39,5 +39,6 @@ report_times() {
   times_in "$@" > target/times-of-run.txt
   slower=$(slower_classes .ci/class-times.txt target/times-of-run.txt)
   merged_times .ci/class-times.txt target/times-of-run.txt > target/class-times.txt
+  grep -q "^$1 " .ci/class-times.txt || slower='No times are listed for this kind of run yet.'
   section 'Slower than they were. To accept that: cp target/class-times.txt .ci/' "$slower"
 }

@@ -33,7 +33,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -422,7 +421,7 @@ class PlantedTroublesTest {
                         directory.resolve(name + ".img"),
                         ClusterProcesses.home(directory, broker).resolve(name),
                         128)
-                .orElseGet(() -> Assumptions.abort("this machine lets nobody mount a disk image"));
+                .orElseThrow(SmallDisk::leftOut);
         disks.add(disk);
         return disk;
     }

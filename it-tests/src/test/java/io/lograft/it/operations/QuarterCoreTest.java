@@ -1,13 +1,13 @@
 package io.lograft.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.CpuLimit;
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.LeftOut;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.ReplicatedTopics;
 import io.lograft.it.load.KafkaLoad;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,10 +63,10 @@ class QuarterCoreTest {
     @Test
     void brokersStartAndRestartInTurn() throws Exception {
         for (int id : brokers.ids()) {
-            Optional<CpuLimit> limit = CpuLimit.of(0.25);
-            assumeTrue(limit.isPresent(), "control groups with a CPU limit cannot be created");
-            limits.add(limit.orElseThrow());
-            brokers.limit(id, limit.orElseThrow());
+            CpuLimit limit = CpuLimit.of(0.25)
+                    .orElseThrow(() -> LeftOut.forLackOf("control groups", "the test with a CPU limit"));
+            limits.add(limit);
+            brokers.limit(id, limit);
         }
         brokers.start(root);
         operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);

@@ -23,10 +23,14 @@ class TestRunnerTest {
     private static final List<String> REAL_FILES =
             List.of("bin/test", "it-tests/report.sh", "it-tests/passed.sh", "it-tests/times.sh", "it-tests/hunt.sh");
 
-    /** Notes its arguments. It prints target/says-SUBJECT if there is such a file, and otherwise that a test has passed. */
+    /**
+     * Notes its arguments. It prints target/says-SUBJECT, or for a second attempt target/says-again. Without such a file, it
+     * says that a test has passed.
+     */
     private static final String MAVEN = """
             echo "$*" >> target/calls
             subject=$(echo "$*" | sed -n 's/.*-Dprocess.tags=\\([a-z-]*\\).*/\\1/p')
+            case $* in *-Dtest=*) [ ! -f target/says-again ] || subject=again ;; esac
             if [ -f "target/says-$subject" ]; then exec cat "target/says-$subject"; fi
             echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0'
             """;
@@ -86,7 +90,7 @@ class TestRunnerTest {
         write("target/says-console", "Left out: the browser\n" + PASSED);
         assertThat(test("upgrade", "console", "groups", "faults", "packaging", "--no-docker")
                         .orFail())
-                .contains("== Left out for lack of history\n   version 0.1.0");
+                .contains("For lack of history: version 0.1.0");
         test("storage", "-Dtests.seeds=1").orFail();
         test("--gate", "kafka").orFail();
         write("target/says-faults", FAILED);
@@ -95,6 +99,32 @@ class TestRunnerTest {
         assertThat(openParts())
                 .contains("upgrade", "console", "packaging", "storage", "kafka", "faults")
                 .doesNotContain("groups");
+    }
+
+    @Test
+    void aRecordNamesTheClassThatNeededASecondAttempt() throws Exception {
+        write("target/says-groups", FAILED);
+        write("target/says-again", took("it.ATest", 1) + PASSED);
+
+        test("groups", "faults").orFail();
+
+        assertThat(test("--parts").orFail()).contains("groups       passed (flaky: ATest)\n", "faults       passed\n");
+    }
+
+    @Test
+    void aFailureOutsideOfAnyClassFailsThePart() throws Exception {
+        write("target/says-groups", "[ERROR] Tests run: 1, Failures: 0, Errors: 1, Skipped: 0\n");
+
+        assertThat(test("groups").status()).isEqualTo(1);
+        assertThat(openParts()).contains("groups");
+    }
+
+    @Test
+    void testsRunWithoutAWorkingGit() throws Exception {
+        writeScript("bin/git", "exit 128\n");
+
+        assertThat(test("groups").orFail()).contains("not recorded as passed");
+        assertThat(openParts()).contains("groups");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.lograft.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -52,8 +51,7 @@ class SmallDiskTest {
 
     private void mountAt(Path mountPoint) throws Exception {
         Optional<SmallDisk> mounted = SmallDisk.mount(directory.resolve("image"), mountPoint, DISK_MEGABYTES);
-        assumeThat(mounted).as("mounting needs root and a loop device").isPresent();
-        disk = mounted.get();
+        disk = mounted.orElseThrow(SmallDisk::leftOut);
     }
 
     @AfterEach

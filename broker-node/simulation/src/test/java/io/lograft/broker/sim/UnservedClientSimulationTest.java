@@ -103,7 +103,6 @@ class UnservedClientSimulationTest {
     /** With some seeds no client needs what has failed, so this one is fixed. */
     @ParameterizedTest
     @EnumSource(names = {"ALL_DISKS_HANG", "STORE_REFUSES"})
-    @Tag("slow")
     void anOutageIsNamedByItsEffect(Outage outage) {
         assertThat(run(outage, 1, UnaryOperator.identity())).contains(outage.effect);
     }
