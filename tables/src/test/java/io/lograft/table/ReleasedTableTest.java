@@ -10,18 +10,20 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A table that Lograft 0.5.0 wrote continues with the names and types of its columns. */
+/** A table that a released version wrote continues with the names and types of its columns. */
 class ReleasedTableTest {
-    private static final String FOLDER = "/released/0.5.0/";
+    private static final String FOLDER = "/released/";
 
     private final TableRig rig = new TableRig();
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5.0", "0.6.0"})
     @Tag("slow")
-    void theSameRecordsBecomeTheSameRows() throws Exception {
-        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(FOLDER + "table.zip"))) {
+    void theSameRecordsBecomeTheSameRows(String version) throws Exception {
+        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(FOLDER + version + "/table.zip"))) {
             for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
                 rig.lake.create("file:///lake/" + file.getName(), zip.readAllBytes());
             }
@@ -35,8 +37,9 @@ class ReleasedTableTest {
         List<String> rows = rig.rows();
         assertThat(rows.subList(0, count)).hasSize(8).noneMatch(row -> row.contains("_error"));
         assertThat(rows.subList(count, rows.size())).isEqualTo(rows.subList(0, count));
+        // A table of 0.5.0 gains the column _message_type.
         assertThat(rig.lake.table().schema().columns())
-                .filteredOn(column -> !column.name().equals("_message_type"))
+                .filteredOn(column -> columns.contains(column) || !column.name().equals("_message_type"))
                 .isEqualTo(columns);
         assertThat(rig.lake.table().properties()).containsEntry("write.metadata.delete-after-commit.enabled", "true");
     }
