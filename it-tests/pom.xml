@@ -94,18 +94,6 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- Released brokers use classes that Kafka 4.4 has moved, so they run with their own version of its library. -->
-          <execution>
-            <?m2e ignore?>
-            <id>released-libraries</id><phase>generate-test-resources</phase><goals><goal>copy</goal></goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
-              <stripVersion>true</stripVersion>
-              <artifactItems>
-                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.3.1</version></artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -92,9 +92,10 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void writeToABrokerWithoutBatches() throws Exception {
+        single.use(1, Release.of("0.3.0"));
         install();
-        single.use(1, Release.of("0.3.0").classPath());
         single.start(root);
 
         start(single, pythonFolder, interpreter, "on_an_old_broker.py");

@@ -47,13 +47,14 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code target/production-soak}.
  */
 @Tag("faults")
+@Tag("long")
 @Tag("soak")
 @Tag("root")
 class ProductionSoakTest {
     private static final int BROKERS = 5;
     private static final int CORES = 16;
     private static final String TABLE = "named";
-    private static final Release RELEASE = Release.of("0.5.0");
+    private static final Release RELEASE = Release.last();
     private static final Duration USUAL_TIME = Duration.ofMinutes(10);
     private static final Duration SAMPLE_INTERVAL = Duration.ofMinutes(2);
     private static final Duration CALM = Duration.ofSeconds(10);
@@ -62,13 +63,12 @@ class ProductionSoakTest {
     /** The round trip to the last broker, which is in another region. */
     private static final Duration FAR = Duration.ofMillis(20);
 
+    /** The bound on producers is one that the churn reaches within minutes. */
     private static final List<String> SETTINGS = List.of(
             "log.journal.bytes=16777216",
             "log.segment.bytes=262144",
             "log.local.retention.bytes=262144",
-            "log.open.files.max=100");
-    /** The release does not know these. The bound on producers is one that the churn reaches within minutes. */
-    private static final List<String> NEW_SETTINGS = List.of(
+            "log.open.files.max=100",
             "num.threads.per.pool=" + CORES,
             "max.producer.states=5000",
             "health.probation.ms=5000",
@@ -129,7 +129,7 @@ class ProductionSoakTest {
                 brokers.hosts().setDistance(id, other, other == BROKERS ? FAR : NEAR);
             }
             brokers.surround(id, Map.of("_JAVA_OPTIONS", "-Xmx1g -Xmn96m -XX:ActiveProcessorCount=" + CORES));
-            brokers.use(id, RELEASE.classPath());
+            brokers.use(id, RELEASE);
             servers.configure(id, SETTINGS);
         }
         brokers.restart(brokers.ids());
@@ -183,9 +183,7 @@ class ProductionSoakTest {
             note("broker " + id + " is upgraded");
             succeeds("broker safe-to-stop " + id);
             brokers.stop(List.of(id));
-            brokers.use(id, ClusterProcesses.todaysClassPath());
-            servers.configure(
-                    id, Stream.concat(SETTINGS.stream(), NEW_SETTINGS.stream()).toList());
+            brokers.useTodays(id);
             brokers.restart(List.of(id));
             Faults.awaitHealth(admin, HEALING_MAX);
             loads.awaitProgress();

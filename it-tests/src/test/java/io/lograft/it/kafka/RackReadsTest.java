@@ -81,13 +81,14 @@ class RackReadsTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokerOfAnOlderVersionOnlyCostsItsRackTheLocalReads() throws Exception {
-        String released = Release.of("0.2.0").classPath();
+        Release released = Release.of("0.2.0");
         brokers.ids().forEach(id -> brokers.use(id, released));
         start();
         List<Integer> upgraded = List.of(HOME, 2);
         brokers.kill(upgraded);
-        upgraded.forEach(id -> brokers.use(id, ClusterProcesses.todaysClassPath()));
+        upgraded.forEach(id -> brokers.useTodays(id));
         brokers.restart(upgraded);
         operator.awaitsHealth();
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());

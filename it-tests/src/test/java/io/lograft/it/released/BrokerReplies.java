@@ -93,6 +93,14 @@ final class BrokerReplies {
         cluster backup
         """;
 
+    /** For the data of a release with {@code flush.mode=quorum}, limits that change at run time, and probes. */
+    private static final String COMMANDS_WITH_QUORUM = """
+        topic describe majority --all-settings
+        broker config 1
+        metadata resume-deletions
+        cluster health --probe
+        """;
+
     /** These metrics come with the first collection of garbage, whenever that is. */
     private static final String OF_COLLECTIONS = "jvm_gc_pause";
 
@@ -107,7 +115,8 @@ final class BrokerReplies {
         String commands = COMMANDS
                 + (release.hasBucket() ? COMMANDS_WITH_BUCKET : "")
                 + (release.hasSchemas() ? COMMANDS_WITH_SCHEMAS : "")
-                + (release.hasPolicies() ? COMMANDS_WITH_POLICIES : "");
+                + (release.hasPolicies() ? COMMANDS_WITH_POLICIES : "")
+                + (release.isAtLeast("0.6.0") ? COMMANDS_WITH_QUORUM : "");
         commands.lines().forEach(command -> {
             String line = command.replace("{log}", logDirectory.toString());
             replies.put(command, JsonShape.of(reply(bootstrap, line)));

@@ -1,22 +1,21 @@
 package io.lograft.it.released;
 
-import io.lograft.it.fixtures.ClusterProcesses;
-import java.io.File;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /**
- * What is kept of a released version, in a directory named after it:
+ * A released version. {@code versions.txt} names its commit, from which {@link #classPath} builds its jars. The rest is kept in a
+ * directory named after it:
  *
  * <ul>
  *   <li>{@code data.tar.gz}: {@code data/log} and {@code data/metadata} of a broker that ran alone as number 1
  *   <li>{@code Released.java} and {@code classes}: a program as users had it, which wrote the data and checks them
- *   <li>{@code lib}: the version's own jars, without what they depend on
  *   <li>{@code commands.txt}, {@code settings.txt}: each command with its options, each setting of a broker
  *   <li>{@code replies.txt}, {@code metrics.txt}: the fields of JSON replies, the metrics of a broker
  *   <li>{@code metadata-version.txt}: the last metadata version that it knows
@@ -26,32 +25,57 @@ import java.util.stream.Stream;
  *       whose objects and backups are in {@code data/bucket}
  *   <li>from 0.4.0 on, {@code ReleasedSchemas.java}: the same for schemas, and for records that only the journal has
  *   <li>of 0.4.0, {@code stages.tar.gz}: a bucket with stages, a queue and a deleted topic, made by {@code ReleasedStages.java}
- *   <li>from 0.5.0 on, {@code script.sh}: a script that wrote over HTTP, restored a topic and set a policy, and checks them
+ *   <li>from 0.5.0 on, {@code script.sh}: a script that wrote over HTTP, restored a topic and set a policy, and checks them. From
+ *       0.6.0 on, it also has a topic with {@code flush.mode=quorum} and a limit that was changed at run time
  * </ul>
  */
-public record Release(Path directory) {
-    private static final Path ALL = Path.of("src", "test", "released");
+public record Release(String version) {
+    private static final Path DIRECTORY = Shell.ROOT.resolve("it-tests/src/test/released");
+    private static final Duration BUILD_MAX = Duration.ofMinutes(30);
 
-    /** All released versions. */
-    static List<Release> all() throws IOException {
-        try (Stream<Path> directories = Files.list(ALL)) {
-            return directories.sorted().map(Release::new).toList();
-        }
+    /** The exit status of {@code build-release} in a checkout that lacks the commit. */
+    private static final int NO_HISTORY = 3;
+
+    /** All released versions, oldest first. */
+    static List<Release> all() {
+        return read(DIRECTORY.resolve("versions.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> new Release(line.substring(0, line.indexOf(' '))))
+                .toList();
+    }
+
+    public static Release last() {
+        return all().getLast();
+    }
+
+    /** All but the last. A test that needs the jars of one of them is tagged {@code long}, so that the gate builds only one. */
+    static List<Release> older() {
+        List<Release> all = all();
+        return all.subList(0, all.size() - 1);
     }
 
     public static Release of(String version) {
-        return new Release(ALL.resolve(version));
+        Release release = new Release(version);
+        if (!all().contains(release)) {
+            throw new IllegalArgumentException(version + " is not among the released versions " + all());
+        }
+        return release;
+    }
+
+    boolean isAtLeast(String other) {
+        List<Release> all = all();
+        return all.indexOf(this) >= all.indexOf(of(other));
     }
 
     Path file(String name) {
-        return directory.resolve(name).toAbsolutePath();
+        return DIRECTORY.resolve(version).resolve(name);
     }
 
-    List<String> lines(String name) throws IOException {
-        return Files.readAllLines(file(name));
+    List<String> lines(String name) {
+        return read(file(name));
     }
 
-    int metadataVersion() throws IOException {
+    int metadataVersion() {
         return Integer.parseInt(lines("metadata-version.txt").getFirst());
     }
 
@@ -66,49 +90,59 @@ public record Release(Path directory) {
     }
 
     /** Whether it had the schema registry, the journal and healing, which came together. */
-    boolean hasSchemas() {
+    public boolean hasSchemas() {
         return Files.exists(file("ReleasedSchemas.java"));
     }
 
     /** Whether it had plain HTTP, topic policies and restore points, which came together. */
-    boolean hasPolicies() {
+    public boolean hasPolicies() {
         return Files.exists(file("script.sh"));
     }
 
-    /** The class path of this version: its own jars, with today's versions of the libraries. */
+    public boolean hasSetting(String key) {
+        return lines("settings.txt").stream().anyMatch(line -> line.startsWith(key + "="));
+    }
+
+    /** Before 0.3.0, the command line had no module of its own. */
+    public String brokerMainClass() {
+        return isAtLeast("0.3.0") ? "io.lograft.cli.broker.BrokerMain" : "io.lograft.broker.app.BrokerMain";
+    }
+
+    /**
+     * Returns the version's jars with the libraries that it was released with. The first call on a machine builds them, which
+     * takes minutes. In a checkout without the version's commit, it says so and skips the test.
+     */
     public String classPath() {
-        Stream<String> libraries = Stream.of(ClusterProcesses.todaysClassPath().split(File.pathSeparator))
-                .filter(entry -> !isOurs(entry))
-                .map(Release::asReleased);
-        return Stream.concat(jars(), libraries).collect(Collectors.joining(File.pathSeparator));
+        Shell.Result built = build();
+        if (built.status() == NO_HISTORY) {
+            System.out.print(built.err());
+            Assumptions.abort("the checkout lacks the commit of Lograft " + version);
+        }
+        return built.orFail().strip() + "/*";
     }
 
-    /** The releases were built with Kafka 4.3's library, which the build copies for them. */
-    private static String asReleased(String library) {
-        boolean isKafka = Path.of(library).getFileName().toString().startsWith("kafka-clients-");
-        return isKafka
-                ? Path.of("target/released-libraries/kafka-clients.jar")
-                        .toAbsolutePath()
-                        .toString()
-                : library;
+    private Shell.Result build() {
+        try {
+            return Shell.inRoot()
+                    .run(BUILD_MAX, Shell.ROOT.resolve("it-tests/build-release").toString(), version);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", e);
+        }
     }
 
-    private Stream<String> jars() {
-        try (Stream<Path> jars = Files.list(file("lib"))) {
-            return jars.map(Path::toString).sorted().toList().stream();
+    private static List<String> read(Path file) {
+        try {
+            return Files.readAllLines(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** A module's folder of classes or its jar. */
-    private static boolean isOurs(String entry) {
-        Path name = Path.of(entry).getFileName();
-        return !name.toString().endsWith(".jar") || name.toString().startsWith("lograft-");
-    }
-
     @Override
     public String toString() {
-        return directory.getFileName().toString();
+        return version;
     }
 }

@@ -16,18 +16,32 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The released SDKs know no transactions, and still read committed records only. */
+/** The released SDKs read committed records only, even those that know no transactions. */
 @Tag("upgrade")
 class ReleasedReadersTest {
     @RegisterExtension
     final SharedCluster shared = new SharedCluster(1);
 
     @Test
-    void theySkipAbortedRecordsAndEndAtTheOpenTransaction() throws Exception {
+    void theLastOneSkipsAbortedRecordsAndEndsAtTheOpenTransaction() {
+        readsOnlyCommittedRecords(Release.last());
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.lograft.it.released.Release#older")
+    @Tag("long")
+    void anOlderOneSkipsAbortedRecordsAndEndsAtTheOpenTransaction(Release release) {
+        readsOnlyCommittedRecords(release);
+    }
+
+    private void readsOnlyCommittedRecords(Release release) {
+        String classPath = release.classPath();
         try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
             cluster.admin().createTopic(NewTopic.of("orders").withPartitions(1));
-            TransactionalProducer producer = cluster.transactionalProducer("released");
+            TransactionalProducer producer = cluster.transactionalProducer("released-" + release);
             write(producer, "order-kept");
             producer.commit();
             write(producer, "order-aborted");
@@ -39,25 +53,22 @@ class ReleasedReadersTest {
                     "the abort is complete",
                     () -> cluster.admin().endOffsets(List.of(partition)).get(partition) == openOffset);
 
-            for (Release release : Release.all()) {
-                String java =
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString();
-                assertThat(Commands.run(
-                                java,
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                release.classPath(),
-                                "io.lograft.cli.Main",
-                                "--bootstrap",
-                                shared.bootstrap(),
-                                "consume",
-                                "orders",
-                                "--from-beginning",
-                                "--until-end"))
-                        .as(release.toString())
-                        .contains("order-kept")
-                        .doesNotContain("order-aborted", "order-open");
-            }
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            assertThat(Commands.run(
+                            java,
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            classPath,
+                            "io.lograft.cli.Main",
+                            "--bootstrap",
+                            shared.bootstrap(),
+                            "consume",
+                            "orders",
+                            "--from-beginning",
+                            "--until-end"))
+                    .contains("order-kept")
+                    .doesNotContain("order-aborted", "order-open");
         }
     }
 

@@ -42,8 +42,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Whatever worked with a released version works with this one: its data open whole, its programs run on the SDK of then
  * and of today, and commands, options, JSON fields, settings and metrics are still there.
  *
- * <p>To keep what a new version promises: give it a directory with what {@link Release} lists, and run this test with
- * {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and {@code metrics.txt} if they are missing.
+ * <p>To keep what a new version promises, add its commit to {@code versions.txt}, and give it a directory with what {@link Release}
+ * lists. Then run this test with {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and
+ * {@code metrics.txt} if they are missing.
  */
 @Tag("upgrade")
 class ReleasedVersionTest {
@@ -71,27 +72,12 @@ class ReleasedVersionTest {
     @TempDir
     Path directory;
 
-    static List<Release> releases() throws IOException {
-        return Release.all();
-    }
-
     @ParameterizedTest
-    @MethodSource("releases")
-    void dataOpenAndProgramsGoOn(Release release) throws Exception {
+    @MethodSource("io.lograft.it.released.Release#all")
+    void dataOpenAndProgramsGoOnWithTodaysSdk(Release release) throws Exception {
         broker.start(directory, unpack(release));
 
-        for (String sdk : List.of(ClusterProcesses.todaysClassPath(), release.classPath())) {
-            assertThat(program(release, sdk, "Released", "check", broker.address(1)))
-                    .contains("checks passed");
-            assertThat(program(release, sdk, "Released", "use", broker.address(1)))
-                    .contains("checks passed");
-            if (release.hasBucket()) {
-                checkTransactionsAndQueue(release, sdk);
-            }
-            if (release.hasSchemas()) {
-                checkSchemasAndJournal(release, sdk);
-            }
-        }
+        runPrograms(release, ClusterProcesses.todaysClassPath());
         if (release.speaksKafka()) {
             checkWithKafkasClients(release);
         }
@@ -118,13 +104,55 @@ class ReleasedVersionTest {
         }
     }
 
-    static List<Release> releasesWithBackups() throws IOException {
-        return releases().stream().filter(Release::speaksKafka).toList();
+    @Test
+    void programsGoOnWithTheSdkOfTheLastRelease() throws IOException {
+        runProgramsWithTheirOwnSdk(Release.last());
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.lograft.it.released.Release#older")
+    @Tag("long")
+    void programsGoOnWithTheSdkOfAnOlderRelease(Release release) throws IOException {
+        runProgramsWithTheirOwnSdk(release);
+    }
+
+    private void runProgramsWithTheirOwnSdk(Release release) throws IOException {
+        String sdk = release.classPath();
+        broker.start(directory, unpack(release));
+
+        runPrograms(release, sdk);
+    }
+
+    private void runPrograms(Release release, String sdk) {
+        assertThat(program(release, sdk, "Released", "check", broker.address(1)))
+                .contains("checks passed");
+        assertThat(program(release, sdk, "Released", "use", broker.address(1))).contains("checks passed");
+        if (release.hasBucket()) {
+            checkTransactionsAndQueue(release, sdk);
+        }
+        if (release.hasSchemas()) {
+            checkSchemasAndJournal(release, sdk);
+        }
+    }
+
+    static List<Release> releasesWithBackups() {
+        return Release.all().stream().filter(Release::speaksKafka).toList();
     }
 
     @ParameterizedTest
     @MethodSource("releasesWithBackups")
     void aMetadataBackupIsRestoredAndUpgraded(Release release) throws Exception {
+        restoreMetadataBackup(release, ClusterProcesses.todaysClassPath());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithBackups")
+    @Tag("long")
+    void aRestoredMetadataBackupServesTheSdkOfItsRelease(Release release) throws Exception {
+        restoreMetadataBackup(release, release.classPath());
+    }
+
+    private void restoreMetadataBackup(Release release, String sdk) throws Exception {
         broker.startSome(List.of(), directory, unpack(release));
         Files.move(broker.metadataDirectory(1), directory.resolve("lost-metadata"));
         List<String> arguments = new ArrayList<>(broker.sets(1));
@@ -137,7 +165,7 @@ class ReleasedVersionTest {
         assertThat(operator.runs("metadata resume-deletions")).contains("run again");
         operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
 
-        assertThat(program(release, release.classPath(), "Released", "check", broker.address(1)))
+        assertThat(program(release, sdk, "Released", "check", broker.address(1)))
                 .contains("checks passed");
         checkWithKafkasClients(release);
         if (release.hasSchemas()) {
@@ -148,7 +176,7 @@ class ReleasedVersionTest {
             checkWithScript(release);
         }
         if (release.hasBucket()) {
-            checkTransactionsAndQueue(release, release.classPath());
+            checkTransactionsAndQueue(release, sdk);
             redriveDeadLetters();
         }
     }
@@ -184,8 +212,8 @@ class ReleasedVersionTest {
         assertThat(operator.runs("cluster backup")).contains("1 queue");
     }
 
-    static List<Release> releasesWithBuckets() throws IOException {
-        return releases().stream().filter(Release::hasBucket).toList();
+    static List<Release> releasesWithBuckets() {
+        return Release.all().stream().filter(Release::hasBucket).toList();
     }
 
     @ParameterizedTest
@@ -214,16 +242,25 @@ class ReleasedVersionTest {
         if (release.hasSchemas()) {
             checkSchemas(operator);
         }
+        if (release.isAtLeast("0.6.0")) {
+            supplyWhatNoBucketHas(operator);
+        }
         if (release.hasPolicies()) {
             checkWithScript(release);
         }
         operator.runs("storage verify");
     }
 
+    /** The script also expects the records of a topic that is not tiered, and a limit on connections. A restore brings neither back. */
+    private static void supplyWhatNoBucketHas(Operator operator) {
+        operator.pipes(
+                IntStream.rangeClosed(1, 50).mapToObj(i -> i + "\n").collect(Collectors.joining()), "produce majority");
+        operator.runs("broker config --set max.connections.per.ip=4321");
+    }
+
     @ParameterizedTest
-    @MethodSource("releases")
-    @Tag("quick")
-    void eachCommandHasItsOptions(Release release) throws IOException {
+    @MethodSource("io.lograft.it.released.Release#all")
+    void eachCommandHasItsOptions(Release release) {
         for (String line : release.lines("commands.txt")) {
             String command = line.substring(0, line.indexOf(':')).strip();
             List<String> options =
@@ -380,8 +417,7 @@ class ReleasedVersionTest {
         return lines;
     }
 
-    private static List<String> missingFields(Release release, Map<String, Map<String, String>> replies)
-            throws IOException {
+    private static List<String> missingFields(Release release, Map<String, Map<String, String>> replies) {
         List<String> missing = new ArrayList<>();
         String command = "";
         for (String line : release.lines("replies.txt")) {

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,14 +58,20 @@ class RollingUpgradeTest {
     @TempDir
     Path directory;
 
-    static List<Release> releases() throws IOException {
-        return Release.all();
+    @Test
+    void brokersOfTheLastReleaseAreReplacedOneByOne() throws Exception {
+        upgradeFrom(Release.last());
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void brokersAreReplacedOneByOne(Release release) throws Exception {
-        brokers.ids().forEach(id -> brokers.use(id, release.classPath()));
+    @MethodSource("io.lograft.it.released.Release#older")
+    @Tag("long")
+    void brokersOfAnOlderReleaseAreReplacedOneByOne(Release release) throws Exception {
+        upgradeFrom(release);
+    }
+
+    private void upgradeFrom(Release release) throws Exception {
+        brokers.ids().forEach(id -> brokers.use(id, release));
         if (release.speaksKafka()) {
             brokers.withKafka();
         }
@@ -85,7 +93,7 @@ class RollingUpgradeTest {
                     ReplicatedTopics.create(
                             admin,
                             NewTopic.of("without-" + id).withPartitions(2).withReplication(2));
-                    brokers.use(id, ClusterProcesses.todaysClassPath());
+                    brokers.useTodays(id);
                     brokers.restart(List.of(id));
                     ReplicatedTopics.create(
                             admin, NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
@@ -99,17 +107,15 @@ class RollingUpgradeTest {
                         if (!release.speaksKafka()) {
                             refusesAnImport();
                         }
-                        assertThat(operator.tries("metadata upgrade -b " + brokers.address(id))
-                                        .err())
-                                .contains("UNSUPPORTED_VERSION");
+                        keepsTheMetadataVersion(release, id);
                     }
                 }
                 // Commands of the new build must still be such that the old one can read them.
                 admin.addPartitions("with-1", 3);
-                replaceAll(release.classPath());
+                replaceAll(id -> brokers.use(id, release));
                 assertThat(admin.describeCluster().metadataVersion()).isEqualTo(release.metadataVersion());
                 brokers.withKafka();
-                replaceAll(ClusterProcesses.todaysClassPath());
+                replaceAll(brokers::useTodays);
                 kafkasClientWritesToEachLeader();
                 operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
                 load.finish(WAIT);
@@ -133,6 +139,16 @@ class RollingUpgradeTest {
                 assertThat(work(cluster, 3, Delivery::ack)).containsExactlyInAnyOrder("job-1", "job-2", "job-3");
                 operator.sees("storage verify", "intact objects? with [1-9]");
             }
+        }
+    }
+
+    /** Asks the only upgraded broker to raise it. Until a new metadata version follows the release, there is nothing to refuse. */
+    private void keepsTheMetadataVersion(Release release, int upgradedId) {
+        String upgrade = "metadata upgrade -b " + brokers.address(upgradedId);
+        if (release.metadataVersion() < MetadataVersion.LATEST) {
+            assertThat(operator.tries(upgrade).err()).contains("UNSUPPORTED_VERSION");
+        } else {
+            operator.sees(upgrade, "the metadata version is " + release.metadataVersion());
         }
     }
 
@@ -210,10 +226,10 @@ class RollingUpgradeTest {
         }
     }
 
-    private void replaceAll(String classPath) {
+    private void replaceAll(IntConsumer installer) {
         for (int id : brokers.ids()) {
             brokers.stop(List.of(id));
-            brokers.use(id, classPath);
+            installer.accept(id);
             brokers.restart(List.of(id));
         }
     }

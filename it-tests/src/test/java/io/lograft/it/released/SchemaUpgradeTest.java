@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The registry writes nothing while a broker of 0.3.0 could come back, and leaves a user's topic of its name alone. */
 @Tag("upgrade")
+@Tag("long")
 class SchemaUpgradeTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(2).withKafka().withRegistry();
@@ -27,7 +28,7 @@ class SchemaUpgradeTest {
     @Test
     void schemasWaitForTheMetadataVersion(@TempDir Path directory) throws IOException {
         Release release = lastWithoutSchemas();
-        brokers.ids().forEach(id -> brokers.use(id, release.classPath()));
+        brokers.ids().forEach(id -> brokers.use(id, release));
         brokers.start(directory);
         operator.sees("cluster describe", "metadata version " + release.metadataVersion());
         operator.runs("topic create __schemas -p 1 -r 2");
@@ -52,7 +53,7 @@ class SchemaUpgradeTest {
                 .isEqualTo(labelled(1));
     }
 
-    private static Release lastWithoutSchemas() throws IOException {
+    private static Release lastWithoutSchemas() {
         for (Release release : Release.all()) {
             if (release.metadataVersion() == Feature.SCHEMAS.version() - 1) {
                 return release;
@@ -63,7 +64,7 @@ class SchemaUpgradeTest {
 
     private void replace(int id) {
         brokers.stop(List.of(id));
-        brokers.use(id, ClusterProcesses.todaysClassPath());
+        brokers.useTodays(id);
         brokers.restart(List.of(id));
     }
 }

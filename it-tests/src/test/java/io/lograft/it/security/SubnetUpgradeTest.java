@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Version 0.5.0 stores any host that Kafka's clients give an ACL, and matches only single addresses. */
 @Tag("upgrade")
+@Tag("long")
 class SubnetUpgradeTest {
     private static final String EXPLAIN = "security explain alice write topic:pay";
 
@@ -37,7 +38,7 @@ class SubnetUpgradeTest {
         AclBinding byName = denial("User:alice", "localhost", "pay");
         AclBinding later = denial("User:bob", "::1/127", "pay");
         operator.runs("security init");
-        broker.use(1, Release.of("0.5.0").classPath());
+        broker.use(1, Release.of("0.5.0"));
         broker.start(directory, "security.dir=" + administrator.files(), "remote.storage.url=" + bucket);
         operator.sees("cluster describe", "metadata version 7");
         operator.runs("security grant alice write topic:pay");
@@ -46,7 +47,7 @@ class SubnetUpgradeTest {
 
         // After a kill, the new version replays the commands that it would refuse.
         broker.kill(broker.ids());
-        broker.use(1, ClusterProcesses.todaysClassPath());
+        broker.useTodays(1);
         broker.restart(broker.ids());
         assertEnforcedAndReported(operator);
         assertThatThrownBy(() -> create(administrator, later)).hasMessageContaining("lograft metadata upgrade");
