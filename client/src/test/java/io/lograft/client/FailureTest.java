@@ -46,6 +46,7 @@ class FailureTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NOT_ENOUGH_REPLICAS", "OUTCOME_UNKNOWN", "BREAK_BEFORE", "BREAK_AFTER", "MOVE_LEADER"})
+    @Tag("slow")
     void aFaultInTheMiddleLosesDoublesAndReordersNothing(Fault fault) {
         AtomicInteger batches = new AtomicInteger();
         fake.faults(partition -> batches.incrementAndGet() % 7 == 3 ? fault : Fault.NONE);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,7 @@ class ReplacedTopicConsumerTest {
     }
 
     @Test
+    @Tag("slow")
     void itContinuesAfterARestoreThatOnlyTheIncarnationShows() {
         fake.restoreUnseen("orders");
         awaitMetadata();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.model.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,6 +16,7 @@ class BatchRecoderTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void everyCodecBecomesEveryOtherAndKafkaReadsTheSame(Compression to) {
         for (Compression from : Compression.values()) {
             for (long seed = 0; seed < 10; seed++) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -357,6 +358,7 @@ class ClusterCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void nobodyThereIsToldSoon() {
         fake.close();
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -188,6 +189,7 @@ class ConsumeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void readingGoesOnWhileTheCoordinatorTakesNoCommits() throws InterruptedException {
         fake.createTopic("orders", 1);
         Running reader = new Running("consume", "orders", "--group", "g", "--from-beginning");

@@ -105,6 +105,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void writeBesideADeadPartitionThroughBrokersThatTheyLearned() throws Exception {
         install();
         brokers.start(root, FEW_PARTITIONS.toArray(String[]::new));
@@ -133,6 +134,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void writeAndReadThroughTheKillOfTheirBroker() throws Exception {
         install();
         Operator operator = startCluster();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compose allows host names such as {@code kafka_1}, which URIs and TLS do not. */
 @Tag("clients")
+@Tag("long")
 class UnderscoreHostsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real brokers whose advertised addresses do not lead to them. */
 @Tag("clients")
+@Tag("long")
 class WrongAddressTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code log dump} of what real brokers write: while they run, and after one was killed. */
 @Tag("commands")
+@Tag("long")
 class LogDumpTest {
     @RegisterExtension
     final SharedCluster shared = new SharedCluster(3);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("commands")
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // A command in this JVM may never end, as "cluster top" without --once.
+@Tag("long")
 class ManualCommandsTest {
     private static final String QUICKSTART = "docs/start/quickstart.md";
     private static final String SECURITY = "docs/operations/security.md";

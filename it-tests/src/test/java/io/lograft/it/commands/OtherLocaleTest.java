@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("commands")
 @Tag("locales")
+@Tag("long")
 class OtherLocaleTest {
     private static final String TURKISH = "tr_TR.UTF-8";
     private static final String EGYPTIAN = "ar_EG.UTF-8";

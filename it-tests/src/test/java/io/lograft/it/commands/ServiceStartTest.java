@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Services that start before what they need, as they do after a reboot or in a new deployment. */
 @Tag("commands")
+@Tag("long")
 class ServiceStartTest {
     @RegisterExtension
     final ClusterProcesses broker = new ClusterProcesses(1);

@@ -122,6 +122,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void aSlowReaderOfTheOutputIsNoSilenceOfTheTopic() throws Exception {
         run("seq 200000 | L produce t").orFail();
         assertThat(run("L consume t --from-beginning --timeout-ms 5000 | { read -r first; sleep 7; wc -l; }")
@@ -143,6 +144,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void aTakenRaftPortIsOneLineAndHalfAnHttpRequestIsDropped() throws Exception {
         Shell.Result second = run("L broker start --set listeners=grpc://127.0.0.1:$((port + 6)),"
                 + "raft://127.0.0.1:$((port + 1)),http://127.0.0.1:$((port + 7))");
@@ -156,6 +158,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokerWithOneDirectoryAndListenersOnTwoHostsStartsAgain() throws Exception {
         run("""
             L broker stop -c größe/broker.properties
@@ -170,6 +173,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void aConsumerLogsWhyItGetsNothing() {
         Queue<String> warnings = new ConcurrentLinkedQueue<>();
         AppenderBase<ILoggingEvent> collector = new AppenderBase<>() {

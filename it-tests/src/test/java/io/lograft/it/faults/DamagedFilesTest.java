@@ -59,6 +59,7 @@ class DamagedFilesTest {
     private final List<String> settings = new ArrayList<>(List.of(SMALL_SEGMENTS));
 
     @Test
+    @Tag("long")
     void damagedSideFilesNeverStopABroker() throws Exception {
         underLoad(() -> {
             for (int round = 0; round < ROUNDS; round++) {
@@ -95,6 +96,7 @@ class DamagedFilesTest {
     }
 
     @Test
+    @Tag("long")
     void withoutTheScrubDamageThatIsReadIsReportedAndRepaired() throws Exception {
         settings.add("log.scrub.bytes.per.second=0");
         underLoad(() -> {
@@ -193,6 +195,7 @@ class DamagedFilesTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokerThatDoesNotKnowWhoItIsSaysSoInOneLine() throws Exception {
         brokers.start(directory, SMALL_SEGMENTS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {

@@ -55,6 +55,7 @@ class DiskFullTest {
     private final List<Path> mounts = new ArrayList<>();
 
     @Test
+    @Tag("long")
     void aFullBrokerRefusesWritesServesReadsAndGoesOnOnceThereIsRoom() throws Exception {
         mountLogs(1);
         one.start(directory);

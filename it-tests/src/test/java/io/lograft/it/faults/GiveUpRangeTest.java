@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same batch is damaged in all replicas. Its readers get an error until an operator gives it up, and all else continues. */
 @Tag("faults")
+@Tag("long")
 class GiveUpRangeTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS =
@@ -188,7 +189,6 @@ class GiveUpRangeTest {
     }
 
     @Test
-    @Tag("long")
     void copiesThatMayBringBackDeletedKeysAreUsedWhenAnOperatorForcesIt() throws Exception {
         start();
         operator.runs("topic create orders --partitions 1 --replicas 2 -c cleanup.policy=compact");
@@ -229,7 +229,6 @@ class GiveUpRangeTest {
     }
 
     @Test
-    @Tag("long")
     void coordinatorsWaitAtARangeAndLoadTheRestOnceItIsGivenUp() throws Exception {
         start();
         operator.runs("topic create orders --partitions 1");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the steps of {@code docs/operations/damage.md} for a partition whose only replica has lost its journal. */
 @Tag("faults")
+@Tag("long")
 class JournalRescueTest {
     private static final String TOPIC = "orders";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 @Tag("root")
+@Tag("long")
 class QuorumPowerLossTest {
     private static final int NO_BROKER = 0;
     private static final Duration PATIENCE = Duration.ofMinutes(2);

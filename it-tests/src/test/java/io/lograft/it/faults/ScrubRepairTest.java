@@ -75,6 +75,7 @@ class ScrubRepairTest {
     }
 
     @Test
+    @Tag("long")
     void aConsumerHasTwoReplicasRepairEachOtherInsteadOfGivingOneUp() throws Exception {
         List<Integer> holders = startWithRecords(2);
         brokers.stop(holders);
@@ -95,6 +96,7 @@ class ScrubRepairTest {
     }
 
     @Test
+    @Tag("long")
     void damageInTheLastCopyIsATroubleUntilItsRecordsAreDeleted() throws Exception {
         int holder = startWithRecords(1).getFirst();
         brokers.stop(List.of(holder));

@@ -183,6 +183,7 @@ class SickBrokerTest {
 
     @Test
     @Tag("root")
+    @Tag("long")
     void transactionsGoOnWhileALinkIsBrokenOneWay() throws Exception {
         brokers.start(directory, SETTINGS);
         // These ids have three different coordinators.

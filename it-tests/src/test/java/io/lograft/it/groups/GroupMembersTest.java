@@ -156,6 +156,7 @@ class GroupMembersTest {
 
     @Test
     @Order(2)
+    @Tag("long")
     void aRollingRestartLosesNoOffsetAndStopsNobodyForLong() throws Exception {
         join(launch(3));
         load = RecordLoad.start(cluster, TOPIC, LOAD);

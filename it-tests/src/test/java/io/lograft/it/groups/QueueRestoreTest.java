@@ -76,6 +76,7 @@ class QueueRestoreTest {
     }
 
     @Test
+    @Tag("long")
     void purgedInputComesBackAndADelayedJobRepeatsNoOthers() throws IOException {
         operator.runs("queue alter mail -c share.delay.enable=true");
         DelayedJobs.finishOneBehindADelayedOne(first.bootstrap());
@@ -108,6 +109,7 @@ class QueueRestoreTest {
     }
 
     @Test
+    @Tag("long")
     void lettersWaitForTheirDeletedTopicAndTheQueuesStateGoesWithTheQueue() {
         fail("dead");
         awaitUpload("jobs", 1);

@@ -97,6 +97,7 @@ class StaticMemberTest {
 
     @ParameterizedTest
     @EnumSource(GroupProtocol.class)
+    @Tag("long")
     void whoDoesNotComeBackLosesItsPartitionsAfterItsSession(GroupProtocol protocol) {
         Consumer stays = member(protocol, "one");
         Consumer goes = member(protocol, "two");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One key of a queue fails with many records behind it. {@code -Dqueue.behind} says how many. */
 @Tag("groups")
+@Tag("long")
 class StuckKeyTest {
     private static final int BEHIND = Integer.getInteger("queue.behind", 100_000);
     private static final int OTHERS = 1_000;

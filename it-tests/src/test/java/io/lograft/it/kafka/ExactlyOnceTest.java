@@ -175,6 +175,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag("long")
     void javaAndSaramaSkipAbortedTransactionsThatOverlap() throws Exception {
         String topic = "overlap";
         List<TopicPartition> partitions = create(topic, 1);

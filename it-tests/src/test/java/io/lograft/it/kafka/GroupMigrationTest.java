@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group of Kafka's Java consumers changes to the consumer protocol and back, one member at a time. */
 @Tag("groups")
+@Tag("long")
 class GroupMigrationTest {
     private static final int PARTITIONS = 6;
     private static final Duration LONG = Duration.ofMinutes(2);

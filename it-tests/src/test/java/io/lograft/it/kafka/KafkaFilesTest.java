@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three files for Kafka's dynamic quorum. The first node is a controller only, and loses its disk. */
 @Tag("kafka")
+@Tag("long")
 class KafkaFilesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int NODES = 3;

@@ -94,6 +94,7 @@ class KafkaTutorialTest {
 
     /** Their scripts start one after the other, and expect no broker to wait for the next. */
     @Test
+    @Tag("long")
     void threeFilesMakeOneCluster() throws Exception {
         port = FreePorts.forBrokers(3);
         String voters = "controller.quorum.voters="

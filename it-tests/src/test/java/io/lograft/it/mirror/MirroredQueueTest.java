@@ -58,6 +58,7 @@ class MirroredQueueTest {
     }
 
     @Test
+    @Tag("long")
     void aDelayedJobRepeatsNoOthers() throws Exception {
         String[] settings = {"offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"};
         eastBroker.start(directory.resolve("east"), settings);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * caught up, and hands back. Each cluster is a single broker.
  */
 @Tag("groups")
+@Tag("long")
 class RewoundStagesTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicPartition SHUFFLE = new TopicPartition("shuffle", 0);

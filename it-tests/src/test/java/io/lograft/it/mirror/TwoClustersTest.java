@@ -224,6 +224,7 @@ class TwoClustersTest {
     }
 
     @Test
+    @Tag("long")
     void aKilledPromotionIsUndoneAndAFailoverSkipsNoInput() throws Exception {
         lograft(east, "topic create results").orFail();
         write(east, "orders", 10);

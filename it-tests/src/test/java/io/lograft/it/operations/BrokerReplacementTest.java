@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator replaces a dead voter and then a running one, and edits no broker's configuration. */
 @Tag("operations")
+@Tag("long")
 class BrokerReplacementTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(5);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every planned change of a cluster, one after the other, while clients write 20,000 records a second with acks=all. */
 @Tag("operations")
+@Tag("long")
 class ChangesUnderLoadTest {
     private static final int RATE = 20_000;
 

@@ -110,6 +110,7 @@ class ClusterProbeTest {
      * broker 2 leads back to broker 1, while a client reaches both.
      */
     @Test
+    @Tag("long")
     void aBrokerThatCannotForwardIsFound() throws Exception {
         brokers.expectFaults();
         brokers.startSome(List.of(), root, "default.replication.factor=1");

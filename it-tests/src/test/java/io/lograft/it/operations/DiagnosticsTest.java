@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator finds the client that floods a cluster, and gathers a debug bundle while brokers fail. */
 @Tag("operations")
 @OrderedStories
+@Tag("long")
 class DiagnosticsTest {
     private static final String SECRET = "planted-secret";
 

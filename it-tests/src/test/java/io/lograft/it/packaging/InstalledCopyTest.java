@@ -120,6 +120,7 @@ class InstalledCopyTest {
     }
 
     @Test
+    @Tag("long")
     void threeBrokersMoveToAnotherCopyOneByOneAndChangeNeither() throws Exception {
         Path former = unpack("former");
         Path next = unpack("next");
@@ -209,6 +210,7 @@ class InstalledCopyTest {
     /** The broker gets the file of a Kafka broker, and the commands get their JAAS file as Kafka's do. */
     @Test
     @Tag("kerberos")
+    @Tag("long")
     void thePackageServesTheUsersAndTicketsOfAKafkaFile() throws Exception {
         try (Kdc kdc = new Kdc(directory)) {
             firstPort = FreePorts.forBrokers(1);

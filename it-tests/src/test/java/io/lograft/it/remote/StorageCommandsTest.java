@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator sets up remote storage with a mistake, and then watches it while keys go wrong and objects are lost. */
 @Tag("storage")
 @OrderedStories
+@Tag("long")
 class StorageCommandsTest {
     private final S3Server s3 = new S3Server(S3Program.S3PROXY);
     private final ClusterProcesses brokers = new ClusterProcesses(3);

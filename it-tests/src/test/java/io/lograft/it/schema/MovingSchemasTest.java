@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Schemas go from one cluster to another by import and by mirror, and survive the loss of that cluster. */
 @Tag("kafka")
+@Tag("long")
 class MovingSchemasTest {
     private static final int MIRRORED = 20;
 

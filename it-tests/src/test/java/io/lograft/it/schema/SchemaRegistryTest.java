@@ -146,6 +146,7 @@ class SchemaRegistryTest {
     }
 
     @Test
+    @Tag("long")
     void noSettingErasesTheStoreAndNoIdIsReused() throws IOException {
         Operator operator = new Operator(cluster.brokers());
         int kept = at(1).register("retained", labelled("retained")).id();

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clients that leave state behind. With {@code -Dlograft.full=true} the trials have the sizes that the manual reports. */
 @Tag("security")
 @Timeout(600)
+@Tag("long")
 final class ClientStateTest {
     private static final boolean IS_FULL = Boolean.getBoolean("lograft.full");
     private static final int ROUND = 250;

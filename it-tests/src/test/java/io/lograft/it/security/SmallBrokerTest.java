@@ -100,6 +100,7 @@ final class SmallBrokerTest {
     }
 
     @Test
+    @Tag("long")
     void strangersAtEveryPortShutNobodyOutAndAreClosed() throws Exception {
         List<Socket> newest = new ArrayList<>();
         for (int port = 0; port < 4; port++) {
@@ -124,6 +125,7 @@ final class SmallBrokerTest {
     }
 
     @Test
+    @Tag("long")
     void halfSentRequestsAndSilentStreamsTakeOnlyAShareAndEnd() throws Exception {
         List<Subscriber> silent = new ArrayList<>();
         ManagedChannel channel = channel("greedy");

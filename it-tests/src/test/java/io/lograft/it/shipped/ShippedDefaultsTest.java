@@ -21,6 +21,7 @@ class ShippedDefaultsTest {
 
     /** The launcher chooses this heap, and with it G1, on an ordinary laptop. A machine with two cores never gets it by itself. */
     @Test
+    @Tag("long")
     void aLocalClusterWithTheHeapOfALaptopServesEveryClientThroughEveryBroker() throws Exception {
         try (IsolatedHost host = new IsolatedHost(directory)) {
             ClientMatrix clients = new ClientMatrix(host);
@@ -62,6 +63,7 @@ class ShippedDefaultsTest {
 
     /** The other tests set {@code balance.disk.max.percent=100}, because the machine's own disk may be well filled. */
     @Test
+    @Tag("long")
     void fullDisksAreReportedAndDisksWithRoomTakeReplicas() throws Exception {
         String data = Files.createDirectory(directory.resolve("data")).toString();
         Commands.run("mount", "-t", "tmpfs", "-o", "size=2g", "tmpfs", data);

@@ -160,6 +160,7 @@ class ClusterRestoreTest {
     }
 
     @Test
+    @Tag("long")
     void olderMetadataKeepTheUploadsSince() throws Exception {
         String backup = directory.resolve("metadata.backup").toString();
         write("orders", 0, 20);

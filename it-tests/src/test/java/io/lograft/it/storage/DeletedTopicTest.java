@@ -44,6 +44,7 @@ class DeletedTopicTest {
     private final Operator operator = new Operator(brokers);
 
     @Test
+    @Tag("long")
     void itsLogsWaitForTheStoreUnlessItIsRestoredOrPurged(@TempDir Path directory) throws IOException {
         store.start(directory);
         brokers.start(

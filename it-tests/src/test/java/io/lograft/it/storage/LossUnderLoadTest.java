@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * but the outputs only for a restore point. So the newest offsets would skip input.
  */
 @Tag("storage")
+@Tag("long")
 class LossUnderLoadTest {
 
     @RegisterExtension

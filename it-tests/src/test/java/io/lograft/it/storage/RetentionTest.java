@@ -108,6 +108,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("long")
     void deletedRecordsStayDeletedThroughFailoverAndRestart() {
         writeThousandAndDelete600();
 

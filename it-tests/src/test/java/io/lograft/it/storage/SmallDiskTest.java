@@ -62,6 +62,7 @@ class SmallDiskTest {
     }
 
     @Test
+    @Tag("long")
     void theOthersLeadWhileABrokersDiskIsFull() throws Exception {
         mountAt(ClusterProcesses.logDirectory(directory, VICTIM));
         three.ids().forEach(id -> three.configure(id, "leader.rebalance.delay.ms=0"));
@@ -114,6 +115,7 @@ class SmallDiskTest {
     }
 
     @Test
+    @Tag("long")
     void compactionFreesADiskThatFilledUpBehindAnOpenTransaction() throws Exception {
         mountAt(ClusterProcesses.logDirectory(directory, 1));
         one.start(directory, "log.cleaner.backoff.ms=200", "transaction.state.log.num.partitions=1");

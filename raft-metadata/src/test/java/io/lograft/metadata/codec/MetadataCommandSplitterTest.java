@@ -12,6 +12,7 @@ import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MetadataCommandSplitterTest {
@@ -38,6 +39,7 @@ final class MetadataCommandSplitterTest {
 
     /** As many replicas as a broker may have. */
     @Test
+    @Tag("slow")
     void whatDoesNotIsSplitInOrder() {
         List<DirectoryAssignment> all = assignments(80_000);
         List<List<DirectoryAssignment>> parts = MetadataCommandSplitter.of(all, MetadataCommandSplitterTest::assign);

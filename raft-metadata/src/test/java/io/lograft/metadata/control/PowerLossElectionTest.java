@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -53,6 +54,7 @@ class PowerLossElectionTest {
 
     @ParameterizedTest
     @MethodSource("outages")
+    @Tag("slow")
     void withQuorumTheSlowDiskNeverLeadsWhicheverDiskIsLost(List<Integer> order, int slow, int fencedCount) {
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         for (int wiped = NOBODY; wiped <= 3; wiped++) {

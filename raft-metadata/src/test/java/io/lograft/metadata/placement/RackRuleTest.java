@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ class RackRuleTest {
     private static final int SEEDS = 200;
 
     @Test
+    @Tag("slow")
     void newPartitionsAndTheirMissingReplicasKeepTheRuleAndArePlacedAsInReleasedVersions() {
         List<List<Integer>> all = new ArrayList<>();
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the balancer does for each kind of event, in a {@link SimulatedCluster}. */
@@ -365,6 +366,7 @@ final class ClusterBalancerTest {
     }
 
     @Test
+    @Tag("slow")
     void aRebalanceSpreadsAnyClusterOverItsRacksAndReleasesWhatItMoves() {
         for (int seed = 0; seed < 30; seed++) {
             Random random = new Random(seed);
@@ -390,6 +392,7 @@ final class ClusterBalancerTest {
     }
 
     @Test
+    @Tag("slow")
     void aPlanThatAnOperatorHasOvertakenIsRefused() {
         SimulatedCluster cluster = new SimulatedCluster("----");
         PartitionId partition = cluster.topic(1, 1, GB, 0);
@@ -406,6 +409,7 @@ final class ClusterBalancerTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewBrokerThatRackRepairHasGivenManySmallReplicasStillGetsItsShareOfBytes() {
         SimulatedCluster cluster = new SimulatedCluster("aab");
         cluster.topic(26, 3, GB / 1_000, 0);

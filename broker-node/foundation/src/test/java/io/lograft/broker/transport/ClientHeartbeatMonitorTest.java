@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -39,6 +40,7 @@ final class ClientHeartbeatMonitorTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyAClientThatBreaksItsPromiseLosesItsConnection() throws Exception {
         TenantFairSharePool ample = new TenantFairSharePool(8 << 20);
         BrokerResourcePools budgets = new BrokerResourcePools(

@@ -48,6 +48,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -150,6 +151,7 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void largeRequestsAreLetInWholeOrNotAtAll() throws Exception {
         start(NEVER);
         Client<PublishRequest, PublishResponse> client = new Client<>();

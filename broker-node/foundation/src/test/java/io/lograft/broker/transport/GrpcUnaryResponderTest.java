@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,6 +125,7 @@ class GrpcUnaryResponderTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyABrokersOwnCallOutlivesTheCallThatItServes() throws Exception {
         service = client -> GrpcUnaryResponder.respond(client, RESPONSE);
         Context.CancellableContext ended = Context.current().withCancellation();

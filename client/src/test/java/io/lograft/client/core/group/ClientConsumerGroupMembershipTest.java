@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -242,6 +243,7 @@ class ClientConsumerGroupMembershipTest {
      * at the end.
      */
     @Test
+    @Tag("slow")
     void randomRebalancesEndWithEveryPartitionReadOnce() {
         for (long seed = 1; seed <= 300; seed++) {
             new Rebalances(seed).run();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,7 @@ class KafkaSettingMappingsTest {
     }
 
     @Test
+    @Tag("slow")
     void aSlipInASettingOfKafkaChangesNeitherUnitNorMeaning() {
         for (ConfigDef.ConfigKey kafka : KAFKA) {
             String replacement = KafkaSettingMappings.find(kafka.name, "x")

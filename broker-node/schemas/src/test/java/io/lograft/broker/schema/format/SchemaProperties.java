@@ -70,6 +70,7 @@ public abstract class SchemaProperties<S> {
     }
 
     @Test
+    @Tag("slow")
     void whatIsAcknowledgedIsServedWithItsMeaningAndFoundAgain() throws Exception {
         List<String> texts = schemas(0);
         List<S> originals = referenceParse(texts);
