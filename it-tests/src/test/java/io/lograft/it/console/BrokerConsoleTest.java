@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills one of three brokers for src/test/console/brokers.test.js, and runs that. */
 @Tag("console")
 @Tag("chromium")
+@Tag("long")
 class BrokerConsoleTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3);

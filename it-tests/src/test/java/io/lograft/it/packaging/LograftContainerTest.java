@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The module for Testcontainers, used as the test of an application uses it. */
 @Tag("packaging")
 @Tag("docker")
+@Tag("long")
 class LograftContainerTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 

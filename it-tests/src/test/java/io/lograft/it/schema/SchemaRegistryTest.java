@@ -71,6 +71,7 @@ class SchemaRegistryTest {
     }
 
     @Test
+    @Tag("long")
     void threeBrokersThatRegisterUnderKillsGiveNoIdTwiceAndLoseNone() throws Exception {
         ClusterProcesses brokers = cluster.brokers();
         Map<Integer, String> acknowledged = new ConcurrentHashMap<>();

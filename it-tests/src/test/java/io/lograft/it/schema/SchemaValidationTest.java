@@ -181,6 +181,7 @@ class SchemaValidationTest {
     }
 
     @Test
+    @Tag("long")
     void retainedRecordsKeepTheirSchemaAndJudgeANewOne(@TempDir Path directory) throws Exception {
         SchemaAdmin schemas = sdk.admin().schemas();
         String order = "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"n\",\"type\":\"int\"}%s]}";

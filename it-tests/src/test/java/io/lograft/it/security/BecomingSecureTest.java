@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An open cluster under load becomes secure, gets new certificates and a new authority, and loses a broker; no record fails. */
 @Tag("security")
+@Tag("long")
 class BecomingSecureTest {
     private static final int RATE = 5_000;
     private static final LoadShape SHAPE = LoadShape.DEFAULT.of(0, RATE);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("commands")
 @Tag("root")
+@Tag("long")
 class FirstGuidesTest {
     @TempDir
     Path directory;

@@ -74,6 +74,7 @@ class ShippedContainersTest {
 
     /** Docker gives a starting container the lowest free address, while the JVMs of the others still have the old ones cached. */
     @Test
+    @Tag("long")
     void twoContainersMaySwapTheirAddresses() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
         clients.awaitLeaders(3);
@@ -89,6 +90,7 @@ class ShippedContainersTest {
     }
 
     @Test
+    @Tag("long")
     void theSecureProfileServesTheAdministratorAlone() throws Exception {
         host.run(PrintedBlock.containing("--profile secure", INSTALL).code());
         clients.awaitLeaders(3);
@@ -113,6 +115,7 @@ class ShippedContainersTest {
     }
 
     @Test
+    @Tag("long")
     void singleContainersAreNotTakenForEachOther() throws Exception {
         String printed = PrintedBlock.containing("docker run", INSTALL).code();
         // The block begins with the build from the sources, which needs a registry.

@@ -107,6 +107,7 @@ class TableOperationsTest {
     }
 
     @Test
+    @Tag("long")
     void valuesWithoutASchemaDoNotHoldUpTheNewerOnes() throws Exception {
         first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
         operator.runs("topic create clicks -p 1");
