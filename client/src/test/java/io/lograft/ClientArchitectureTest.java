@@ -112,6 +112,7 @@ final class ClientArchitectureTest {
                     "io.lograft.proto.v1",
                     "io.grpc",
                     "com.google.protobuf",
+                    "org.slf4j",
                     "java..");
 
     @ArchTest

@@ -50,6 +50,12 @@ final class AssignedPartitions {
         return assigned.containsKey(partition);
     }
 
+    /** Returns true if the record's partition is assigned, and its position is after the record. */
+    boolean isPast(ConsumerRecord record) {
+        ConsumerPartitionState partition = assigned.get(record.topicPartition());
+        return partition != null && partition.position() > record.offset();
+    }
+
     Map<TopicPartition, OffsetAndMetadata> positions() {
         return ConsumerPartitionState.positions(assigned);
     }

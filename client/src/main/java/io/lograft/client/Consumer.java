@@ -15,11 +15,14 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -29,25 +32,24 @@ import java.util.regex.Pattern;
  *
  * <pre>{@code
  * try (Consumer consumer = cluster.consumer("billing").subscribe("orders")) {
- *     while (isRunning) {
- *         for (ConsumerRecord record : consumer.poll(Duration.ofSeconds(1))) {
- *             handle(record);
- *         }
- *     }
+ *     consumer.process(record -> bill(record.valueText()));
  * }
  * }</pre>
  *
  * <p>In a group, delivery is at least once: if partitions move after a failure, the records since the last commit are
- * delivered again. Offsets are committed automatically by default (see {@link ConsumerOptions#autoCommit}); use
- * {@link #commit()} to commit them yourself. A slow application stays a member until it has not polled for
+ * delivered again. {@link #process} commits exactly the records that your handler has finished. If you write your own
+ * loop with {@link #poll}, offsets are committed automatically by default (see {@link ConsumerOptions#autoCommit}), or
+ * by {@link #commit()}. A slow application stays a member until it has not polled for
  * {@link ConsumerOptions#maxPollInterval}.
  *
- * <p>Not thread-safe: concurrent use throws ConcurrentModificationException. Only {@link #wakeup} may be called from
+ * <p>Not thread-safe: concurrent use throws ConcurrentModificationException. Only {@link #wakeup} and {@link #close} may be called from
  * any thread. {@link #close} commits, leaves the group and ends the fetch sessions. Closing the {@link Lograft} that
  * created the consumer closes it too.
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_NS = 1_000_000_000;
+    /** A longer timeout of a poll would overflow in nanoseconds. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
     private final Session session;
     private final long requestTimeoutMs;
@@ -63,6 +65,7 @@ public final class Consumer implements AutoCloseable {
 
     private final AssignedPartitions assigned;
     private final ConsumerManualAssignment manual;
+    private final ConsumerLastPoll lastPoll;
 
     private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
 
@@ -70,6 +73,10 @@ public final class Consumer implements AutoCloseable {
     private volatile Thread closer;
 
     private volatile boolean isClosed;
+    /** Null until {@link #process} is called. */
+    private volatile ConsumerProcessLoop processing;
+    /** Whether the last poll has ended because its thread was interrupted. */
+    private boolean wasInterrupted;
 
     /**
      * The lag of all partitions after the last poll, for the thread that reads metrics; kept only while there are
@@ -105,7 +112,9 @@ public final class Consumer implements AutoCloseable {
         }
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ConsumerManualAssignment(session, offsetQueries, assigned, group);
-        this.feed = new ConsumerPoller(runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory));
+        this.feed = new ConsumerPoller(
+                runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory), warnings);
+        this.lastPoll = new ConsumerLastPoll(assigned);
         runtime.onNewTopic(feed::signalStep);
     }
 
@@ -170,6 +179,7 @@ public final class Consumer implements AutoCloseable {
         enter();
         try {
             if (group != null) {
+                lastPoll.beforeLeaving();
                 group.unsubscribe(requestTimeoutMs);
             }
         } finally {
@@ -248,6 +258,7 @@ public final class Consumer implements AutoCloseable {
         enter();
         try {
             assigned.of(partition).resumeAt(position.offset(), Math.max(-1, position.leaderEpoch()));
+            lastPoll.sought(partition);
         } finally {
             leave();
         }
@@ -269,6 +280,7 @@ public final class Consumer implements AutoCloseable {
             for (TopicPartition partition :
                     partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
                 assigned.of(partition).seek(end);
+                lastPoll.sought(partition);
             }
         } finally {
             leave();
@@ -317,8 +329,47 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
+     * Calls the handler for each record, until the consumer is closed or the thread is interrupted, and leaves the
+     * consumer closed. Any thread may close it, such as a shutdown hook; {@link #close} then waits up to 30 seconds for
+     * the current record.
+     *
+     * <p>A group's consumer commits exactly the records for which the handler has returned: at the interval of
+     * {@link ConsumerOptions#autoCommit}, or every 5 seconds if that is zero, before it gives partitions up, and at the
+     * end. Before that, it waits for the futures of the records that the handler has sent with the SDK's producers.
+     *
+     * <p>Throws what the handler throws, or the failure of such a send, or what {@link #poll} throws. A checked
+     * exception is wrapped in a CompletionException. The group's next reader begins with the record that has failed.
+     */
+    public void process(RecordHandler handler) {
+        ConsumerProcessLoop loop = new ConsumerProcessLoop(this, assigned, Objects.requireNonNull(handler, "handler"));
+        enter();
+        try {
+            if (processing != null) {
+                throw new IllegalStateException("the consumer processes records already");
+            }
+            processing = loop;
+            if (group != null) {
+                group.commitAfter(loop::beforeCommit);
+            }
+        } finally {
+            leave();
+        }
+        loop.run();
+    }
+
+    /**
      * Returns the next records, in offset order for each partition, waiting up to {@code timeout} for the first. The
-     * list is empty after a timeout or {@link #wakeup}.
+     * list is empty after a timeout, a {@link #wakeup} or an interrupt. An interrupt's flag stays set, and if the next
+     * poll is interrupted too, it throws CancellationException.
+     *
+     * <p>A group's consumer notes which records you take out of the list, and commits none that you have not seen:
+     *
+     * <ul>
+     *   <li>If you leave a loop over the list early, the next poll returns the rest again.
+     *   <li>If you close the consumer instead, the rest is not committed, nor is the record at which you left.
+     *   <li>A for loop that throws at the list's last record looks as if it had ended, so closing commits that record.
+     *       {@link #process} and the list's {@code forEach} can tell the difference.
+     * </ul>
      *
      * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
      * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, RECORDS_DAMAGED or UNKNOWN_TOPIC. The partition keeps its position, and
@@ -332,8 +383,31 @@ public final class Consumer implements AutoCloseable {
     List<ConsumerRecord> poll(Duration timeout, int recordsMax) {
         enter();
         try {
+            if (group == null) {
+                return fetch(timeout, recordsMax);
+            }
+            lastPoll.beforePoll();
+            int recordCount = 0;
+            try {
+                List<ConsumerRecord> records = fetch(timeout, Math.min(recordsMax, group.pollStarted()));
+                recordCount = records.size();
+                return lastPoll.track(records, record -> record);
+            } finally {
+                group.pollEnded(recordCount);
+            }
+        } finally {
+            leave();
+        }
+    }
+
+    private List<ConsumerRecord> fetch(Duration timeout, int recordsMax) {
+        boolean isRepeated = wasInterrupted;
+        wasInterrupted = false;
+        try {
             long startNs = System.nanoTime();
-            List<ConsumerRecord> records = feed.poll(startNs + timeout.toNanos(), recordsMax, this::serve);
+            long timeoutNs =
+                    timeout.isNegative() ? 0 : (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
+            List<ConsumerRecord> records = feed.poll(startNs + timeoutNs, recordsMax, this::serve);
             observePoll(records.size(), feed.takeReadBytes(), startNs);
             return records;
         } catch (LograftException e) {
@@ -341,11 +415,26 @@ public final class Consumer implements AutoCloseable {
             throw e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return List.of();
-        } finally {
-            if (group != null) {
-                group.pollEnded();
+            if (isRepeated) {
+                // A loop that ignores the flag would never wait again.
+                throw new CancellationException("the consumer's thread is interrupted");
             }
+            wasInterrupted = true;
+            return List.of();
+        }
+    }
+
+    /**
+     * Returns a list of these items that stands for the last poll, for a wrapper that converts records. The consumer
+     * then commits by what the application takes out of that list. See {@link #poll}.
+     *
+     * @param items the converted records in their order, without those that the wrapper has sought back to
+     */
+    public <T> List<T> replaceLastPoll(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
+        enter();
+        try {
+            return group == null ? items : lastPoll.track(items, recordOf);
+        } finally {
             leave();
         }
     }
@@ -382,7 +471,8 @@ public final class Consumer implements AutoCloseable {
     /**
      * Returns an iterable that polls as needed, and waits for more records until the consumer is closed or its thread
      * is interrupted. A commit, including that of {@link #close}, covers the records up to the one for which
-     * {@code hasNext} was last true. In a for loop, that is the current record.
+     * {@code hasNext} was last true. In a for loop, that is the current record, even if the loop throws. So use
+     * {@link #process} if your handler can fail.
      */
     public Iterable<ConsumerRecord> records() {
         return () -> new ConsumerPollIterator(this);
@@ -409,7 +499,7 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Sends warnings to this listener instead of the log. They explain why no records arrive, for example because a
-     * partition has no leader. The listener is called inside {@link #poll}.
+     * partition has no leader, or that unread records were deleted. The listener is called inside {@link #poll}.
      */
     public void onWarning(java.util.function.Consumer<String> listener) {
         warnings.sendTo(listener);
@@ -433,9 +523,19 @@ public final class Consumer implements AutoCloseable {
         feed.signalStep();
     }
 
-    /** Commits the positions of all partitions, and waits. Throws {@link LograftException} on failure. */
+    /**
+     * Commits the positions of all partitions, and waits. In a loop over a poll's records, it commits up to the current
+     * one. Throws {@link LograftException} on failure.
+     */
     public void commit() {
-        commit(positions());
+        commit(positionsToCommit());
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> positionsToCommit() {
+        if (processing != null && processing.isOnItsThread()) {
+            processing.beforeCommit();
+        }
+        return lastPoll.seenPositions();
     }
 
     /** Commits these offsets, and waits. Each is the offset of the next record to read. */
@@ -457,7 +557,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Like {@link #commit()} without waiting. Commits reach the coordinator in the order in which they were made. */
     public CompletableFuture<Void> commitAsync() {
-        return commitAsync(positions());
+        return commitAsync(positionsToCommit());
     }
 
     /**
@@ -580,9 +680,24 @@ public final class Consumer implements AutoCloseable {
     /**
      * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
      * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
+     * {@link #process} finishes its current record first. If its handler calls this method, it returns at once.
      */
     @Override
     public void close() {
+        stopProcessing();
+        if (processing == null || !processing.isOnItsThread()) {
+            closeNow();
+        }
+    }
+
+    /** Lets {@link #process} end after its current record, if it runs. */
+    void stopProcessing() {
+        if (processing != null && !isClosed) {
+            processing.stop(!session.isInLoop());
+        }
+    }
+
+    void closeNow() {
         if (isClosed) {
             return;
         }
@@ -592,6 +707,9 @@ public final class Consumer implements AutoCloseable {
         boolean isIn = guard.enterWithin(CLOSE_WAIT_NS, this::wakeup);
         try {
             if (group != null && !isClosed) {
+                if (isIn) {
+                    lastPoll.beforeLeaving();
+                }
                 group.close(isIn);
             }
         } finally {

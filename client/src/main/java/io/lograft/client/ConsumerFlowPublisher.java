@@ -1,10 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.model.TopicPartition;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
@@ -85,7 +82,7 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
                 while (!isCancelled()) {
                     int wanted = awaitDemand();
                     List<ConsumerRecord> records = consumer.poll(POLL, wanted);
-                    deliver(records);
+                    records.forEach(subscriber::onNext);
                     served(records.size());
                 }
             } catch (RuntimeException e) {
@@ -96,26 +93,6 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
                     subscriber.onComplete();
                 } else {
                     subscriber.onError(e);
-                }
-            }
-        }
-
-        /**
-         * Delivers the records. If the subscriber throws, seeks back to that record, because closing commits the
-         * positions.
-         */
-        private void deliver(List<ConsumerRecord> records) {
-            int taken = 0;
-            try {
-                for (; taken < records.size(); taken++) {
-                    subscriber.onNext(records.get(taken));
-                }
-            } finally {
-                Map<TopicPartition, Long> firstLeft = new HashMap<>();
-                records.subList(taken, records.size())
-                        .forEach(left -> firstLeft.putIfAbsent(left.topicPartition(), left.offset()));
-                if (!consumer.isEnding()) {
-                    firstLeft.forEach(consumer::seek);
                 }
             }
         }

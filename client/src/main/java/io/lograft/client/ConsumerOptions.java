@@ -27,11 +27,12 @@ import java.util.Objects;
  * @param verifiesChecksums whether to check the CRC of every batch. Default: true
  * @param autoCommit in a group, the interval at which a poll commits the records of earlier polls. They are also
  *     committed before partitions are revoked. Zero disables auto-commit. Default: 5 s
- * @param maxPollInterval a consumer that does not poll for this long leaves its group. Default: 5 min
+ * @param maxPollInterval a consumer that does not poll for this long leaves its group. It joins again
+ *     with its next poll, and then takes fewer records at a time. Default: 5 min
  * @param sessionTimeout a group member that sends no heartbeat for this long counts as dead. Default: zero, for the
  *     broker's setting
- * @param rebalanceTimeout how long a group member may take to give up partitions. Default: zero, for the broker's
- *     setting
+ * @param rebalanceTimeout how long a group member may take to give up partitions. Default: zero, for
+ *     {@code maxPollInterval}
  * @param groupInstanceId makes the consumer a static member, which keeps its partitions if it restarts within the
  *     session timeout. Default: empty, for a dynamic member
  * @param groupProtocol whether the coordinator or a member assigns partitions. Default: CONSUMER, the coordinator

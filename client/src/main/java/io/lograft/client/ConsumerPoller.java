@@ -14,8 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code Consumer.poll}: waits for fetched chunks, and decodes them into records. It discards chunks fetched
@@ -23,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * {@link #signalStep}.
  */
 final class ConsumerPoller {
-    private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
     private static final long WAKE_UP = 0;
     private static final long STEP = 1;
 
@@ -38,6 +35,7 @@ final class ConsumerPoller {
     private final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
 
     private final ConsumerMemoryTracker held;
+    private final ConsumerWarnings warnings;
     /** The partitions that lacked memory in the last poll. */
     private final Set<TopicPartition> interrupted = new HashSet<>();
 
@@ -49,7 +47,9 @@ final class ConsumerPoller {
             ConsumerOptions options,
             Map<TopicPartition, ConsumerPartitionState> assigned,
             ConsumerRebalanceHandler group,
-            ConsumerMemoryTracker held) {
+            ConsumerMemoryTracker held,
+            ConsumerWarnings warnings) {
+        this.warnings = warnings;
         this.held = held;
         this.runtime = runtime;
         this.options = options;
@@ -180,15 +180,12 @@ final class ConsumerPoller {
             }
             return fail(failure, records, true);
         } else if (chunk.records() == null) {
-            if (partition.position() != ConsumerPartitionState.UNKNOWN && partition.position() != chunk.position()) {
-                LOG.warn(
-                        "partition {}: offset {} does not exist any more; reading continues at {}",
-                        chunk.partition(),
-                        partition.position(),
-                        chunk.position());
-            }
+            long wanted = partition.position();
             partition.foundAt(chunk.position());
             finishChunk();
+            if (wanted != ConsumerPartitionState.UNKNOWN && wanted != chunk.position()) {
+                warnings.skipped(chunk.partition(), wanted, chunk.position());
+            }
         } else if (current.read(partition, records, max)) {
             readBytes += chunk.sizeBytes();
             finishChunk();

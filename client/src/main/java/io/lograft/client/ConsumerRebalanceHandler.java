@@ -7,7 +7,9 @@ import io.lograft.client.core.group.ClientGroupMemberSettings;
 import io.lograft.client.core.group.ClientPendingAssignmentTracker;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
 import io.lograft.client.core.group.OffsetCommitEntry;
+import io.lograft.client.core.group.PollSizer;
 import io.lograft.client.core.group.TopicSubscription;
+import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ClientMetricsObserver.RebalanceKind;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
@@ -48,8 +50,7 @@ final class ConsumerRebalanceHandler {
     private final ClientGroupMemberRuntime runtime;
     private final String groupId;
     private final long requestTimeoutMs;
-    /** The auto-commit interval; 0 if auto-commit is off. */
-    private final long autoCommitNs;
+    private final PollSizer pollSizer;
 
     private final Map<PartitionId, TopicPartition> names = new HashMap<>();
     /**
@@ -64,6 +65,10 @@ final class ConsumerRebalanceHandler {
     /** Null while the consumer is not subscribed. */
     private TopicSubscription subscription;
 
+    /** The auto-commit interval; 0 if auto-commit is off. */
+    private long autoCommitNs;
+
+    private Runnable beforeCommit = () -> {};
     private Failure failure;
     private long autoCommitDueNs;
 
@@ -81,6 +86,7 @@ final class ConsumerRebalanceHandler {
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.autoCommitNs = options.autoCommit().toNanos();
         this.autoCommitDueNs = System.nanoTime() + autoCommitNs;
+        this.pollSizer = new PollSizer(options.maxPollInterval().toMillis());
         ClientGroupMemberSettings settings = new ClientGroupMemberSettings(
                 groupId,
                 options.groupInstanceId(),
@@ -95,6 +101,14 @@ final class ConsumerRebalanceHandler {
 
     void reportCreditBy(BooleanSupplier isOutOfCredit) {
         runtime.reportCreditBy(isOutOfCredit);
+    }
+
+    /** Turns auto-commit on if it is off. The action runs before each automatic commit, and may move positions back. */
+    void commitAfter(Runnable action) {
+        beforeCommit = action;
+        if (autoCommitNs == 0) {
+            autoCommitNs = ConsumerOptions.defaults().autoCommit().toNanos();
+        }
     }
 
     boolean isSubscribed() {
@@ -185,7 +199,13 @@ final class ConsumerRebalanceHandler {
         return autoCommitNs == 0 ? Long.MAX_VALUE : Math.max(1, autoCommitDueNs - System.nanoTime());
     }
 
-    void pollEnded() {
+    /** Returns the greatest number of records for the poll that starts. */
+    int pollStarted() {
+        return pollSizer.pollStarted(ClientLoop.nowMs());
+    }
+
+    void pollEnded(int recordCount) {
+        pollSizer.pollEnded(recordCount, ClientLoop.nowMs());
         runtime.pollEnded();
     }
 
@@ -258,6 +278,10 @@ final class ConsumerRebalanceHandler {
         revoking.addAll(mine);
         try {
             if (!named.isEmpty()) {
+                LOG.warn(
+                        "group '{}': this consumer has lost {}; their uncommitted records are delivered again",
+                        groupId,
+                        new TreeSet<>(named));
                 listener.onLost(new TreeSet<>(named));
             }
         } finally {
@@ -330,6 +354,7 @@ final class ConsumerRebalanceHandler {
     }
 
     private Map<TopicPartition, OffsetAndMetadata> changedPositions(Set<TopicPartition> partitions) {
+        beforeCommit.run();
         Map<TopicPartition, OffsetAndMetadata> offsets = reading.positions();
         offsets.keySet().retainAll(partitions);
         offsets.entrySet()

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns when a problem has kept a consumer from reading for some time. Such a problem may still clear up, so
- * {@code poll} does not throw; without the warning it would return no records and no explanation. Owned by: the
+ * {@code poll} does not throw; without the warning it would return no records and no explanation. It also warns
+ * of records that were deleted before the consumer had read them. Owned by: the
  * consumer's thread.
  */
 final class ConsumerWarnings {
@@ -36,6 +37,12 @@ final class ConsumerWarnings {
 
     void sendTo(java.util.function.Consumer<String> other) {
         listener = other;
+    }
+
+    /** Warns that reading continues at another offset, because the position does not exist any more. */
+    void skipped(TopicPartition partition, long position, long next) {
+        listener.accept("partition " + partition + ": offset " + position
+                + " does not exist any more; reading continues at " + next);
     }
 
     /** Issues the warnings that are due. {@code group} is null for a consumer without a group. */

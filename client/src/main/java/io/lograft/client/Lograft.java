@@ -281,11 +281,12 @@ public final class Lograft implements AutoCloseable {
         if (isClosed.compareAndSet(false, true)) {
             // Handlers that are still running may need the producers.
             workers.forEach(QueueConsumer::close);
+            consumers.forEach(Consumer::stopProcessing);
             stages.forEach(ExactlyOnceStage::close);
             transactionalProducers.forEach(TransactionalProducer::close);
             producers.forEach(Producer::close);
             namedProducers.forEach(NamedProducer::close);
-            consumers.forEach(Consumer::close);
+            consumers.forEach(Consumer::closeNow);
             session.close();
         }
     }

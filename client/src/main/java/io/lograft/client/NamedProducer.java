@@ -2,9 +2,9 @@ package io.lograft.client;
 
 import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatchAck;
+import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.queue.QueueHandlerSendTracker;
 import io.lograft.model.Failure;
 import io.lograft.record.NamedProducerId;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class NamedProducer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
         SendResultNotifier.Future outcome = new SendResultNotifier.Future();
         append(record, sequence, outcome);
-        return QueueHandlerSendTracker.track(outcome);
+        return HandlerSendTracker.track(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */

@@ -5,13 +5,13 @@ import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionSenderConfig;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ClientRpcSender;
+import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.ProducerPartitionWriter;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.ProducerRuntime;
 import io.lograft.client.transport.ProducerRuntimeSettings;
 import io.lograft.client.transport.ProducerTopicWriters;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.queue.QueueHandlerSendTracker;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -137,7 +137,7 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         SendResultNotifier.Future outcome = new SendResultNotifier.Future();
         append(record, outcome);
-        return QueueHandlerSendTracker.track(outcome);
+        return HandlerSendTracker.track(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */

@@ -1,7 +1,7 @@
 package io.lograft.client.queue;
 
 import io.lograft.client.transport.ClientLoop;
-import io.lograft.client.transport.queue.QueueHandlerSendTracker;
+import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.queue.QueueWorkerRuntime;
 import io.lograft.model.FutureErrors;
 import java.util.List;
@@ -61,7 +61,7 @@ final class QueueConsumerHandlerThreads {
     /** Wraps a handler in one that waits until the records that it has produced are acknowledged. */
     static QueueHandler awaitingSends(QueueHandler handler) {
         return delivery -> {
-            try (QueueHandlerSendTracker sends = QueueHandlerSendTracker.begin()) {
+            try (HandlerSendTracker sends = HandlerSendTracker.begin()) {
                 handler.handle(delivery);
                 sends.await();
             } catch (ExecutionException failed) {

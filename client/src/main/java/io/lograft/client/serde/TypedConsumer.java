@@ -50,6 +50,14 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
     }
 
     /**
+     * Calls the handler for each record, like {@link Consumer#process}. A record that cannot be deserialized ends it
+     * with {@link DeserializationException}.
+     */
+    public void process(TypedRecordHandler<K, V> handler) {
+        consumer.process(record -> handler.handle(decode(record)));
+    }
+
+    /**
      * Polls like {@link Consumer#poll}, and deserializes the records. If one cannot be deserialized, those before it
      * are returned first, and the next poll throws {@link DeserializationException}. Other partitions can still be
      * polled after that.
@@ -73,7 +81,7 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
         if (decoded.isEmpty()) {
             throwFailure();
         }
-        return decoded;
+        return consumer.replaceLastPoll(decoded, TypedConsumerRecord::record);
     }
 
     /** Throws the deferred failure, if its record is still the next one of its partition. */

@@ -3,7 +3,7 @@ package io.lograft.client.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.client.transport.queue.QueueHandlerSendTracker;
+import io.lograft.client.transport.HandlerSendTracker;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -36,7 +36,7 @@ class QueueConsumerHandlerThreadsTest {
     void aPlainHandlerDoesNotReturnBeforeItsSendsEnd() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> QueueConsumerHandlerThreads.awaitingSends(delivery -> {
-                            var unused = QueueHandlerSendTracker.track(new CompletableFuture<>());
+                            var unused = HandlerSendTracker.track(new CompletableFuture<>());
                         })
                         .handle(null))
                 .isInstanceOf(InterruptedException.class);
@@ -56,7 +56,7 @@ class QueueConsumerHandlerThreadsTest {
     private static void sendAndFail(Function<CompletableFuture<String>, CompletableFuture<?>> stages) throws Exception {
         QueueConsumerHandlerThreads.awaitingSends(delivery -> {
                     CompletableFuture<String> sent = new CompletableFuture<>();
-                    var unused = stages.apply(QueueHandlerSendTracker.track(sent));
+                    var unused = stages.apply(HandlerSendTracker.track(sent));
                     sent.completeExceptionally(new IOException("too large"));
                 })
                 .handle(null);
@@ -68,16 +68,13 @@ class QueueConsumerHandlerThreadsTest {
         CompletableFuture<Void> failed = CompletableFuture.failedFuture(failure);
 
         assertThatThrownBy(() -> QueueConsumerHandlerThreads.awaitingSends(delivery -> {
-                            var unused = QueueHandlerSendTracker.track(failed);
+                            var unused = HandlerSendTracker.track(failed);
                         })
                         .handle(null))
                 .isSameAs(failure);
-        QueueConsumerHandlerThreads.awaitingSends(
-                        delivery -> assertThatThrownBy(QueueHandlerSendTracker.track(failed)::join)
-                                .hasCause(failure))
+        QueueConsumerHandlerThreads.awaitingSends(delivery -> assertThatThrownBy(HandlerSendTracker.track(failed)::join)
+                        .hasCause(failure))
                 .handle(null);
-        assertThat(QueueHandlerSendTracker.track(failed))
-                .as("outside a handler")
-                .isSameAs(failed);
+        assertThat(HandlerSendTracker.track(failed)).as("outside a handler").isSameAs(failed);
     }
 }

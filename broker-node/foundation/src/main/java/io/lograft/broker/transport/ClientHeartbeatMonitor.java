@@ -7,16 +7,17 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Closes the gRPC connection of a client that has opted in to heartbeats and then sends nothing. This releases the
- * records held by a frozen queue worker.
+ * records of a frozen queue worker, and the partitions of a frozen group member.
  *
  * <p>Any received bytes count as a heartbeat, including the gRPC pings that some clients send while their application
  * is blocked. The broker does not simply ping every client, because a busy single-threaded client could not respond.
@@ -24,17 +25,21 @@ import org.slf4j.LoggerFactory;
  * <p>Owned by: the connection's network loop.
  */
 final class ClientHeartbeatMonitor extends Http2FrameListenerDecorator {
-    /** The header with which a call opts in to heartbeats. */
+    /** The header with which a call opts in to heartbeats. Its value is the timeout in milliseconds, or "true". */
     static final String HEADER = "lograft-heartbeats";
 
-    /** Ticks are counted instead of time, so that a pause of the broker itself is not mistaken for silence. */
-    private static final int SILENT_TICKS_MAX = 30;
+    // Ticks of a second are counted instead of time, so that a pause of the broker itself is not mistaken for silence.
+    private static final int SILENT_TICKS_DEFAULT = 30;
+    private static final int SILENT_TICKS_MAX = 3_600;
+    private static final Pattern MILLISECONDS = Pattern.compile("[0-9]{1,18}");
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientHeartbeatMonitor.class);
 
     private final Http2ConnectionHandler http2;
     private final Duration tickInterval;
-    private final Set<Integer> heartbeatStreams = new HashSet<>();
+    /** How many silent ticks each stream allows. */
+    private final Map<Integer, Integer> heartbeatStreams = new HashMap<>();
+
     private boolean isWatching;
     private int silentTicks;
 
@@ -62,14 +67,21 @@ final class ClientHeartbeatMonitor extends Http2FrameListenerDecorator {
             throws Http2Exception {
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             if (HEADER.contentEquals(header.getKey())) {
-                expectHeartbeats(reading, streamId);
+                expectHeartbeats(reading, streamId, allowedTicks(header.getValue()));
             }
         }
         super.onHeadersRead(reading, streamId, headers, dependency, weight, isExclusive, padding, isEnd);
     }
 
-    private void expectHeartbeats(ChannelHandlerContext context, int streamId) {
-        heartbeatStreams.add(streamId);
+    /** Returns the timeout that the header's value asks for, in ticks. */
+    static int allowedTicks(CharSequence value) {
+        return MILLISECONDS.matcher(value).matches()
+                ? Math.clamp(Math.ceilDiv(Long.parseLong(value.toString()), 1_000), 1, SILENT_TICKS_MAX)
+                : SILENT_TICKS_DEFAULT;
+    }
+
+    private void expectHeartbeats(ChannelHandlerContext context, int streamId, int allowedTicks) {
+        heartbeatStreams.put(streamId, allowedTicks);
         if (!isWatching) {
             isWatching = true;
             context.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
@@ -91,15 +103,15 @@ final class ClientHeartbeatMonitor extends Http2FrameListenerDecorator {
         if (!context.channel().isActive()) {
             return;
         }
-        heartbeatStreams.removeIf(id -> http2.connection().stream(id) == null);
-        if (heartbeatStreams.isEmpty() || ++silentTicks <= SILENT_TICKS_MAX) {
+        heartbeatStreams.keySet().removeIf(id -> http2.connection().stream(id) == null);
+        if (heartbeatStreams.isEmpty() || ++silentTicks <= Collections.min(heartbeatStreams.values())) {
             scheduleTick(context);
             return;
         }
         LOG.info(
                 "closing the connection from {}: no heartbeat for {} s",
                 context.channel().remoteAddress(),
-                SILENT_TICKS_MAX);
+                silentTicks - 1);
         // The handlers of HTTP/2 and TLS would wait for the client.
         context.pipeline().firstContext().close();
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,16 @@ final class ClientHeartbeatMonitorTest {
     @AfterEach
     void stop() {
         channels.forEach(ManagedChannel::shutdownNow);
-        grpc.close();
+        if (grpc != null) {
+            grpc.close();
+        }
+    }
+
+    @Test
+    void theHeaderChoosesTheTimeoutWithinLimits() {
+        assertThat(Stream.of("true", "", "-5", "0", "6000", "6001", "999999999999")
+                        .map(ClientHeartbeatMonitor::allowedTicks))
+                .containsExactly(30, 30, 30, 1, 6, 7, 3_600);
     }
 
     @Test

@@ -59,6 +59,9 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     /** Null with a group. */
     private AssignmentListener listener;
 
+    /** Null unless the stream reads until the end. */
+    private SubscribeEndTracker end;
+
     private String membership = "";
 
     /** Creates the consumer from a validated start message, without subscribing yet. */
@@ -81,9 +84,6 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             String rack,
             String clientId,
             EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
-        int releaseMs = start.getReleaseTimeoutMs() == 0
-                ? SubscribeRequestValidator.RELEASE_TIMEOUT_MS_DEFAULT
-                : start.getReleaseTimeoutMs();
         return ConsumerOptions.builder()
                 .offsetReset(
                         switch (start.getOffsetReset()) {
@@ -95,7 +95,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                 .pollRecordsMax(POLL_RECORDS_MAX)
                 .autoCommit(Duration.ZERO)
                 .sessionTimeout(Duration.ofMillis(start.getSessionTimeoutMs()))
-                .rebalanceTimeout(Duration.ofMillis(releaseMs + REBALANCE_MARGIN_MS))
+                .rebalanceTimeout(
+                        Duration.ofMillis(SubscribeClientProgress.longestReleaseMs(start) + REBALANCE_MARGIN_MS))
                 .clientId(clientId)
                 .rack(rack)
                 .isolation(WireIsolation.of(start.getIsolation()))
@@ -105,13 +106,23 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     @Override
     public void begin(AssignmentListener partitions) {
         if (start.getWarnings()) {
-            consumer.onWarning(partitions::stalled);
+            consumer.onWarning(partitions::warn);
         }
         if (start.getGroup().isEmpty()) {
             listener = partitions;
-            partitions.assigned(resolved(assign()));
+            Map<TopicPartition, Long> offsets = assign();
+            if (start.getUntilEnd()) {
+                end = new SubscribeEndTracker(consumer, false, offsets.keySet());
+            }
+            partitions.assigned(resolved(offsets));
         } else {
             checkPattern(start);
+            if (start.getUntilEnd()) {
+                List<TopicPartition> all = start.getTopicsList().stream()
+                        .flatMap(topic -> consumer.partitionsOf(topic).stream())
+                        .toList();
+                end = new SubscribeEndTracker(consumer, true, all);
+            }
             consumer.subscribe(start.getTopicsList(), start.getTopicPattern(), listener(partitions));
         }
     }
@@ -147,8 +158,16 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         }
     }
 
+    /** Fills in the unknown start offsets as far as the client has asked for it. */
     private Map<TopicPartition, Long> resolved(Map<TopicPartition, Long> offsets) {
-        if (start.getResolvePositions()) {
+        if (start.hasStartTimeMs()) {
+            Map<TopicPartition, Long> timesMs = new HashMap<>(offsets);
+            timesMs.values().removeIf(offset -> offset != UNKNOWN_OFFSET);
+            timesMs.replaceAll((partition, unknown) -> start.getStartTimeMs());
+            Map<TopicPartition, Long> found = SubscribeOffsetLookup.ofTimes(consumer, timesMs);
+            found.forEach(consumer::seek);
+            offsets.putAll(found);
+        } else if (start.getResolvePositions()) {
             try {
                 offsets.replaceAll(
                         (partition, offset) -> offset == UNKNOWN_OFFSET ? consumer.position(partition) : offset);
@@ -176,7 +195,11 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         return new RebalanceListener() {
             @Override
             public void onAssigned(Set<TopicPartition> assigned) {
-                partitions.assigned(resolved(committed(assigned)));
+                try {
+                    partitions.assigned(resolved(committed(assigned)));
+                } catch (LograftException e) {
+                    partitions.failed(e);
+                }
             }
 
             @Override
@@ -197,6 +220,9 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         try {
             consumer.committed(partitions).forEach((partition, point) -> offsets.put(partition, point.offset()));
         } catch (LograftException e) {
+            if (start.hasStartTimeMs()) {
+                throw e; // The start time must not replace a committed offset.
+            }
             // The consumer still reads them from its known positions, so the client must be notified of them.
             LOG.debug("the start positions of {} are not reported: {}", partitions, e.getMessage());
         }
@@ -206,7 +232,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     @Override
     public List<LogRecord> poll(long waitMs) {
         List<LogRecord> records = new ArrayList<>();
-        for (ConsumerRecord record : consumer.poll(Duration.ofMillis(waitMs))) {
+        List<ConsumerRecord> polled = consumer.poll(Duration.ofMillis(waitMs));
+        for (ConsumerRecord record : end == null ? polled : end.limit(polled)) {
             records.add(SimpleApiRecordConverter.fromSdk(record));
         }
         if (listener != null) {
@@ -278,6 +305,24 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     }
 
     @Override
+    public void hold(Collection<TopicPartition> partitions, Collection<LogRecord> dropped) {
+        consumer.pause(partitions);
+        firstOffsets(dropped).forEach(consumer::seek);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> seek(Map<TopicPartition, SubscribeRequest.SeekTarget> targets) {
+        Map<TopicPartition, Long> offsets = SubscribeOffsetLookup.ofTargets(consumer, targets);
+        offsets.forEach(consumer::seek);
+        return offsets;
+    }
+
+    @Override
+    public boolean isAtEnd() {
+        return end != null && end.isAtEnd();
+    }
+
+    @Override
     public void resume(Collection<TopicPartition> partitions) {
         memory.releaseRetained();
         consumer.resume(partitions);
@@ -295,8 +340,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
 
     @Override
     public void pauseAndRewind(Collection<LogRecord> dropped) {
-        consumer.pause(consumer.assignment());
-        firstOffsets(dropped).forEach(consumer::seek);
+        hold(consumer.assignment(), dropped);
         memory.releaseRetained();
     }
 

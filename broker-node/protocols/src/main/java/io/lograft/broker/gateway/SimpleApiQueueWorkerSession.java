@@ -46,6 +46,10 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
     @GuardedBy("this")
     private WorkRequest.Start start;
 
+    /** Whether the first response is sent. It is empty, like the answer to a heartbeat, so it must come first. */
+    @GuardedBy("this")
+    private boolean hasStarted;
+
     @GuardedBy("this")
     private long credit;
 
@@ -101,6 +105,9 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
                 return;
             }
             start = request.getStart();
+        }
+        if (request.getSerializedSize() == 0 && hasStarted) {
+            answerHeartbeat(WorkResponse.getDefaultInstance());
         }
         credit += request.getCredit();
         request.getSettleList().forEach(this::settle);
@@ -193,13 +200,18 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
     }
 
     private void deliver(QueueConsumer worker) throws InterruptedException {
-        send(WorkResponse.newBuilder());
+        reportStart();
         for (int room = awaitRoom(worker); room > 0; room = awaitRoom(worker)) {
             sendAll(worker.receive(WAIT, room));
             if (Thread.interrupted() || worker.isClosed()) {
                 throw new InterruptedException("the broker is stopping");
             }
         }
+    }
+
+    private synchronized void reportStart() {
+        hasStarted = true;
+        send(WorkResponse.newBuilder());
     }
 
     /** Returns how many records may be sent, or 0 once the client sends nothing more. */

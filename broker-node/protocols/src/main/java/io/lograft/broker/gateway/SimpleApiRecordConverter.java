@@ -4,14 +4,20 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.ProducerRecord;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.record.RecordHeader;
+import io.lograft.wire.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * Converts between the SDK's records and the protobuf records of the simple API, the gRPC API in which the broker
@@ -77,5 +83,30 @@ public final class SimpleApiRecordConverter {
     // A batch that was read is never written to again, so its bytes need not be copied.
     private static ByteString shared(ByteBuffer bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    static TopicPartition partition(SubscribeRequest.SeekTarget target) {
+        return new TopicPartition(target.getTopic(), target.getPartition());
+    }
+
+    /** Returns the answer to a seek. A partition without a new offset is not assigned. */
+    static SubscribeResponse sought(SubscribeRequest.Seek seek, Map<TopicPartition, Long> offsets) {
+        SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+        for (SubscribeRequest.SeekTarget target : seek.getTargetsList()) {
+            TopicPartition partition = partition(target);
+            SubscribeResponse.SeekResult.Builder result =
+                    response.addSoughtBuilder().setTopic(partition.topic()).setPartition(partition.partition());
+            if (offsets.containsKey(partition)) {
+                result.setOffset(offsets.get(partition));
+            } else {
+                result.setFailure(notAssigned(partition));
+            }
+        }
+        return response.build();
+    }
+
+    static Failure notAssigned(TopicPartition partition) {
+        return ErrorCodes.failure(
+                ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not assigned to this stream");
     }
 }

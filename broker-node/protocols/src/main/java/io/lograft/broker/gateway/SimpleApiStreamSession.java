@@ -60,6 +60,13 @@ abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
         observer.request(1);
     }
 
+    /** Answers a heartbeat, so that a proxy does not take the stream for idle. Responses that wait do that as well. */
+    final synchronized void answerHeartbeat(R empty) {
+        if (!isClosed && observer.isReady()) {
+            observer.onNext(empty);
+        }
+    }
+
     /** Does the work on the calling thread, and ends the stream with the reason if it fails. */
     final void serve(String method, Work work) {
         try {

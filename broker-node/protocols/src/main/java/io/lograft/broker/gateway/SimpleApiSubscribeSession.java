@@ -51,6 +51,11 @@ final class SimpleApiSubscribeSession extends SimpleApiStreamSession<SubscribeRe
             end(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, fault));
             return;
         }
+        if (request.getSerializedSize() == 0) {
+            answerHeartbeat(SubscribeResponse.getDefaultInstance());
+            observer.request(1);
+            return;
+        }
         if (!memory.tryTake(request.getSerializedSize())) {
             end(memory.refusal());
             return;

@@ -13,10 +13,15 @@ import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The broker's poll loop for one gRPC Subscribe stream. On such a stream, the broker runs a consumer on behalf of a
@@ -27,9 +32,12 @@ import java.util.function.Function;
  * the records of one poll are in memory, plus what the consumer has prefetched. Owned by: the stream's thread.
  */
 final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListener {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscribePollLoop.class);
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
     private static final int MESSAGE_BYTES_MAX = 3 << 20;
     private static final long POLL_MS = 1_000;
+    /** A poll does not return when it has only passed the last offsets, so a stream that ends looks more often. */
+    private static final long POLL_MS_UNTIL_END = 100;
     /** If the client takes nothing for this long the reader is paused, and only keeps up its group membership. */
     private static final long STALL_MS = 200;
     /** After this long without progress a stream gives its records back if another reader needs the memory. */
@@ -40,16 +48,22 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private final ArrayDeque<LogRecord> pending = new ArrayDeque<>();
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> releasing = new HashSet<>();
+    /** The assigned partitions that the client has paused. */
+    private final Set<TopicPartition> held = new HashSet<>();
 
     /** The topics of the partitions that the client has lost, and not released. Its commits may still be for those. */
     private final Map<TopicPartition, TopicId> unreleased = new HashMap<>();
 
     private SubscribeStreamOffsetCommitter commits;
     private SubscribeStreamReader reader;
+    private SubscribeRequest.Start start;
+    private SubscribeClientProgress progress;
     private boolean hasGroup;
-    private long releaseMs;
     private long creditBytes;
+    /** Whether all partitions are paused, because the client takes no records. */
     private boolean isPaused;
+
+    private boolean isEndReported;
     private boolean isLeaving;
     private long lastSentNs = System.nanoTime();
 
@@ -62,29 +76,32 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     /** Serves the stream until it ends. */
     void run() {
         session.serve("Subscribe", () -> {
-            SubscribeRequest.Start start = session.awaitStart();
+            start = session.awaitStart();
             if (start != null) {
-                serve(start);
+                serve();
             }
             session.complete();
         });
     }
 
-    private void serve(SubscribeRequest.Start start) throws InterruptedException {
+    private void serve() throws InterruptedException {
         hasGroup = !start.getGroup().isEmpty();
-        releaseMs = start.getReleaseTimeoutMs() == 0
-                ? SubscribeRequestValidator.RELEASE_TIMEOUT_MS_DEFAULT
-                : start.getReleaseTimeoutMs();
+        progress = new SubscribeClientProgress(start);
         creditBytes = start.getCreditBytes();
         reader = readers.apply(start);
         try {
             commits = new SubscribeStreamOffsetCommitter(session, reader);
             session.setWaker(reader::wakeUp);
+            if (start.getReportStart()) {
+                session.send(SubscribeResponse.newBuilder().setStarted(true).build());
+            }
             reader.begin(this);
             while (!session.hasEnded()) {
                 session.drain(this::onRequest);
                 commits.sendDone();
+                endIfStuck();
                 sendRecords();
+                reportEnd();
                 reader.reportCredit(creditBytes);
                 pollOrWait();
             }
@@ -100,12 +117,76 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     }
 
     private void onRequest(SubscribeRequest request) {
+        progress.received(request, nowMs());
         switch (request.getMessageCase()) {
             case CREDIT_BYTES -> addCredit(request.getCreditBytes());
             case COMMIT -> commits.commit(request.getCommit(), this::mayCommit);
             case RELEASE ->
                 request.getRelease().getPartitionsList().forEach(p -> released(SimpleApiRecordConverter.partition(p)));
-            case START, MESSAGE_NOT_SET -> throw new IllegalStateException("was refused when it came: " + request);
+            case SEEK -> seek(request.getSeek());
+            case PAUSE -> pause(assignedAmong(request.getPause()));
+            case RESUME -> resume(assignedAmong(request.getResume()));
+            case START, MESSAGE_NOT_SET -> throw new IllegalStateException("was handled when it came: " + request);
+        }
+    }
+
+    private static long nowMs() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    private void endIfStuck() {
+        if (progress.isStuck(nowMs()) && !session.hasEnded()) {
+            String cause = "a member of group '" + start.getGroup() + "' has shown no progress for its maximum poll"
+                    + " interval of " + start.getMaxPollIntervalMs() + " ms, so its partitions go to other members";
+            LOG.info("ending a Subscribe stream: {}", cause);
+            session.end(GrpcErrors.exception(
+                    ErrorCode.UNAVAILABLE, cause + "; raise the interval if its handler is only slow"));
+        }
+    }
+
+    private void reportEnd() {
+        if (!isEndReported && pending.isEmpty() && reader.isAtEnd()) {
+            isEndReported = true;
+            session.send(SubscribeResponse.newBuilder().setAtEnd(true).build());
+        }
+    }
+
+    private void seek(SubscribeRequest.Seek request) {
+        Map<TopicPartition, SubscribeRequest.SeekTarget> targets = new HashMap<>();
+        request.getTargetsList().forEach(target -> targets.put(SimpleApiRecordConverter.partition(target), target));
+        targets.keySet().retainAll(assigned);
+        takePending(targets.keySet());
+        try {
+            session.send(SimpleApiRecordConverter.sought(request, reader.seek(targets)));
+        } catch (LograftException e) {
+            failed(e);
+        }
+        isEndReported = false;
+        read(targets.keySet()); // The reader pauses a partition at its end.
+    }
+
+    private Set<TopicPartition> assignedAmong(SubscribeRequest.Partitions request) {
+        return request.getPartitionsList().stream()
+                .map(SimpleApiRecordConverter::partition)
+                .filter(assigned::contains)
+                .collect(Collectors.toSet());
+    }
+
+    private void pause(Set<TopicPartition> partitions) {
+        held.addAll(partitions);
+        reader.hold(partitions, takePending(partitions));
+    }
+
+    private void resume(Set<TopicPartition> partitions) {
+        held.removeAll(partitions);
+        read(partitions);
+    }
+
+    /** Lets the reader fetch these partitions, unless the client has paused them or takes no records. */
+    private void read(Set<TopicPartition> partitions) {
+        if (!isPaused) {
+            reader.resume(
+                    partitions.stream().filter(each -> !held.contains(each)).toList());
         }
     }
 
@@ -135,9 +216,9 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
         if (mayPoll()) {
             if (isPaused) {
                 isPaused = false;
-                reader.resume(assigned);
+                read(assigned);
             }
-            poll(POLL_MS);
+            poll(start.getUntilEnd() && !isEndReported ? POLL_MS_UNTIL_END : POLL_MS);
         } else if (System.nanoTime() - lastSentNs >= YIELD_NS && reader.isMemoryWanted()) {
             reader.pauseAndRewind(pending);
             pending.clear();
@@ -188,6 +269,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
             }
             session.send(response.setCreditUsed(size).build());
             lastSentNs = System.nanoTime();
+            progress.sent(size, nowMs());
         }
     }
 
@@ -205,6 +287,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
             return;
         }
         assigned.addAll(offsets.keySet());
+        isEndReported = false;
         if (isPaused) {
             reader.pause(offsets.keySet());
         }
@@ -242,13 +325,14 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     }
 
     private void awaitRelease() throws InterruptedException {
-        long deadlineNs = System.nanoTime() + releaseMs * 1_000_000;
-        long leftMs = releaseMs;
+        long leftMs = progress.releaseTimeoutMs();
+        long deadlineMs = nowMs() + leftMs;
         while (!releasing.isEmpty() && leftMs > 0 && !session.hasEnded()) {
-            session.await(leftMs);
+            session.await(Math.min(leftMs, POLL_MS));
             session.drain(this::onRequest);
             commits.sendDone();
-            leftMs = (deadlineNs - System.nanoTime()) / 1_000_000;
+            endIfStuck();
+            leftMs = deadlineMs - nowMs();
         }
         // The next member begins where these commits say.
         session.drain(this::onRequest);
@@ -265,12 +349,20 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
         }
     }
 
-    /** A warning is repeated while its cause lasts, so none is kept for a client that does not read. */
+    /**
+     * No warning is kept for a client that does not read, because it is repeated while its cause lasts. Skipped records
+     * are reported only once, but they are noticed only while the client reads.
+     */
     @Override
-    public void stalled(String warning) {
-        if (session.isReady()) {
+    public void warn(String warning) {
+        if (!isPaused || session.isReady()) {
             session.send(SubscribeResponse.newBuilder().setWarning(warning).build());
         }
+    }
+
+    @Override
+    public void failed(LograftException failure) {
+        session.end(GrpcErrors.exception(failure.failure()));
     }
 
     private void sendLost(Set<TopicPartition> partitions) {
@@ -282,6 +374,16 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
 
     private void drop(Set<TopicPartition> partitions) {
         assigned.removeAll(partitions);
-        pending.removeIf(record -> partitions.contains(new TopicPartition(record.getTopic(), record.getPartition())));
+        held.removeAll(partitions);
+        takePending(partitions);
+    }
+
+    /** Removes and returns the unsent records of these partitions. */
+    private List<LogRecord> takePending(Set<TopicPartition> partitions) {
+        Predicate<LogRecord> isTaken =
+                record -> partitions.contains(new TopicPartition(record.getTopic(), record.getPartition()));
+        List<LogRecord> taken = pending.stream().filter(isTaken).toList();
+        pending.removeIf(isTaken);
+        return taken;
     }
 }

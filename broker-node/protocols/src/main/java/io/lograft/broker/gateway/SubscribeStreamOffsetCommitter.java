@@ -59,11 +59,7 @@ final class SubscribeStreamOffsetCommitter {
             if (isAssigned.test(partition)) {
                 offsets.put(partition, position.getOffset());
             } else {
-                refused.put(
-                        position,
-                        ErrorCodes.failure(
-                                ErrorCode.ILLEGAL_GENERATION,
-                                "partition " + partition + " is not assigned to this stream"));
+                refused.put(position, SimpleApiRecordConverter.notAssigned(partition));
             }
         }
         CompletableFuture<Failure> outcome =

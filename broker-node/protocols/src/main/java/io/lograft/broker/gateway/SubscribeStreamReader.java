@@ -1,9 +1,11 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.client.LograftException;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.SubscribeRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Consumes the partitions of one Subscribe stream of the simple API (the gRPC API for clients without an SDK). Not
- * thread-safe, except for {@link #wakeUp}. All methods may throw {@link io.lograft.client.LograftException}.
+ * thread-safe, except for {@link #wakeUp}. All methods may throw {@link LograftException}.
  */
 interface SubscribeStreamReader extends AutoCloseable {
     /** Stands for a position that is not known yet. */
@@ -30,8 +32,11 @@ interface SubscribeStreamReader extends AutoCloseable {
         /** Reports lost partitions, which other members may already own. */
         void lost(Set<TopicPartition> partitions);
 
-        /** Reports that some partitions cannot be read, possibly only for a while. */
-        void stalled(String warning);
+        /** Reports that some partitions cannot be read, possibly only for a while, or that records were skipped. */
+        void warn(String warning);
+
+        /** Reports that partitions cannot begin where the client asked, so the stream must end. */
+        void failed(LograftException failure);
     }
 
     /** Begins to read, or to take part in the group. */
@@ -53,6 +58,15 @@ interface SubscribeStreamReader extends AutoCloseable {
 
     /** Reads nothing more from these partitions until {@link #resume}; records not polled yet come later. */
     void pause(Collection<TopicPartition> partitions);
+
+    /** Pauses these partitions for the client's sake. The dropped records will be polled again. */
+    void hold(Collection<TopicPartition> partitions, Collection<LogRecord> dropped);
+
+    /** Seeks in assigned partitions, and returns their new offsets. Waits for the leaders if it has to ask them. */
+    Map<TopicPartition, Long> seek(Map<TopicPartition, SubscribeRequest.SeekTarget> targets);
+
+    /** Returns true if the stream reads until the end, and all records before it have been polled. */
+    boolean isAtEnd();
 
     /** Resumes reading these partitions. */
     void resume(Collection<TopicPartition> partitions);

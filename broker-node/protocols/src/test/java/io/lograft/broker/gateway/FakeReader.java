@@ -3,6 +3,7 @@ package io.lograft.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
@@ -10,6 +11,7 @@ import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,10 @@ final class FakeReader implements SubscribeStreamReader {
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final CountDownLatch givenUp = new CountDownLatch(1);
     private final AtomicBoolean isMemoryWanted = new AtomicBoolean();
+    private final LinkedBlockingQueue<List<LogRecord>> holds = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<Collection<TopicPartition>> resumptions = new LinkedBlockingQueue<>();
     private AssignmentListener partitions;
+    private boolean hasEnd;
     private boolean isPaused;
     private boolean isWoken;
     private volatile boolean isGivingUp;
@@ -170,6 +175,44 @@ final class FakeReader implements SubscribeStreamReader {
     public synchronized void resume(Collection<TopicPartition> which) {
         isPaused = false;
         resumed.countDown();
+        if (!which.isEmpty()) {
+            resumptions.add(which);
+        }
+    }
+
+    @Override
+    public void hold(Collection<TopicPartition> which, Collection<LogRecord> dropped) {
+        holds.add(List.copyOf(dropped));
+    }
+
+    /** Returns the records that the next pause of the client has given back. */
+    List<LogRecord> nextHold() throws InterruptedException {
+        return holds.poll(10, TimeUnit.SECONDS);
+    }
+
+    /** Returns the partitions that were resumed next, ignoring calls without any. */
+    Collection<TopicPartition> nextResumed() throws InterruptedException {
+        return resumptions.poll(10, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> seek(Map<TopicPartition, SubscribeRequest.SeekTarget> targets) {
+        if (targets.values().stream().anyMatch(SubscribeRequest.SeekTarget::hasTimestampMs)) {
+            throw new LograftException(ErrorCode.LEADER_NOT_AVAILABLE, "no leader answers the lookup");
+        }
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        targets.forEach((partition, target) -> offsets.put(partition, target.getOffset()));
+        return offsets;
+    }
+
+    @Override
+    public synchronized boolean isAtEnd() {
+        return hasEnd && records.isEmpty() && steps.isEmpty();
+    }
+
+    /** The records that were given so far are the last ones. */
+    synchronized void end() {
+        hasEnd = true;
     }
 
     /** Another reader lacks memory. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
@@ -289,6 +290,93 @@ final class SubscribePollLoopTest {
     }
 
     @Test
+    void theStartIsReportedAndHeartbeatsAreAnswered() throws InterruptedException {
+        start(groupStart().setReportStart(true));
+        assertThat(next().getStarted()).isTrue();
+
+        session.onNext(SubscribeRequest.getDefaultInstance());
+
+        assertThat(next()).isEqualTo(SubscribeResponse.getDefaultInstance());
+    }
+
+    @Test
+    void aClientThatHoldsRecordsWithoutProgressLeavesItsGroup() throws InterruptedException {
+        start(groupStart().setMaxPollIntervalMs(1));
+        reader.come(Map.of(FIRST, 0L));
+        reader.give(record(0, 2_000));
+
+        assertEnd(ErrorCode.UNAVAILABLE, "no progress for its maximum poll interval of 1 ms");
+    }
+
+    @Test
+    void aSeekDropsUnsentRecordsAndIsAnsweredForEachTarget() throws InterruptedException {
+        start(1, "g");
+        reader.come(Map.of(FIRST, 0L));
+        next();
+        reader.give(record(0, 10), record(1, 10));
+        next();
+
+        session.onNext(seek(target(FIRST).setOffset(7), target(SECOND).setOffset(3)));
+        SubscribeResponse answer = next();
+        session.onNext(credit(1_000));
+        reader.give(record(7, 10));
+
+        assertThat(answer.getSought(0).getOffset()).isEqualTo(7);
+        assertThat(code(answer.getSought(1).getFailure())).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(next().getRecordsList()).extracting(LogRecord::getOffset).containsExactly(7L);
+    }
+
+    @Test
+    void aSeekWhoseLookupFailsEndsTheStream() throws InterruptedException {
+        start(1_000, "g");
+        reader.come(Map.of(FIRST, 0L));
+        next();
+
+        session.onNext(seek(target(FIRST).setTimestampMs(5)));
+
+        assertEnd(ErrorCode.LEADER_NOT_AVAILABLE, "no leader");
+    }
+
+    @Test
+    void aPartitionThatTheClientHasPausedStaysPausedWhenCreditReturns() throws InterruptedException {
+        start(1, "g");
+        reader.come(Map.of(FIRST, 0L, SECOND, 0L));
+        next();
+        reader.give(record(0, 10), record(1, 10));
+        next();
+        reader.awaitPause();
+        SubscribeRequest.Partitions first = SubscribeRequest.Partitions.newBuilder()
+                .addPartitions(SimpleApiRecordConverter.partition(FIRST))
+                .build();
+
+        session.onNext(SubscribeRequest.newBuilder().setPause(first).build());
+        assertThat(reader.nextHold()).extracting(LogRecord::getOffset).containsExactly(1L);
+        session.onNext(credit(1_000));
+        assertThat(reader.nextResumed()).containsExactly(SECOND);
+
+        session.onNext(SubscribeRequest.newBuilder().setResume(first).build());
+        assertThat(reader.nextResumed()).containsExactly(FIRST);
+    }
+
+    @Test
+    void theEndIsReportedAfterTheLastRecordAndAgainAfterASeek() throws InterruptedException {
+        reader.come(Map.of(FIRST, 0L));
+        reader.give(record(0, 10), record(1, 10));
+        reader.end();
+        start(groupStart().setCreditBytes(1).setUntilEnd(true));
+        next();
+        assertThat(next().getRecordsCount()).isEqualTo(1);
+
+        session.onNext(credit(1_000));
+        assertThat(next().getRecordsCount()).isEqualTo(1);
+        assertThat(next().getAtEnd()).isTrue();
+
+        session.onNext(seek(target(FIRST).setOffset(2)));
+        assertThat(next().getSoughtCount()).isEqualTo(1);
+        assertThat(next().getAtEnd()).isTrue();
+    }
+
+    @Test
     void aReleaseThatNamesNoPartitionEndsTheStream() {
         start(1_000, "g");
         session.onNext(SubscribeRequest.newBuilder()
@@ -359,12 +447,28 @@ final class SubscribePollLoopTest {
                 .isNull();
         assertThat(fault(group.toBuilder().setReleaseTimeoutMs(60_001).build())).contains("release_timeout_ms 60001");
         assertThat(fault(group.toBuilder().setReleaseTimeoutMs(60_000).build())).isNull();
-        assertThat(SubscribeRequestValidator.faultOfNext(credit(0), false)).contains("credit_bytes 0");
+        assertThat(SubscribeRequestValidator.faultOfNext(credit(-1), false)).contains("credit_bytes -1");
+        assertThat(fault(good.toBuilder().setMaxPollIntervalMs(1).build())).contains("need a group");
+        assertThat(fault(group.toBuilder().setMaxPollIntervalMs(-1).build())).contains("max_poll_interval_ms -1");
+        assertThat(fault(good.toBuilder().setStartTimeMs(-1).build())).contains("start_time_ms -1");
+        assertThat(fault(
+                        group.toBuilder().setUntilEnd(true).setTopicPattern("x").build()))
+                .contains("until_end");
+        assertThat(SubscribeRequestValidator.faultOfNext(seek(target(FIRST)), false))
+                .contains("has no offset");
+        assertThat(SubscribeRequestValidator.faultOfNext(seek(target(FIRST).setOffset(-1)), false))
+                .contains("negative");
         assertThat(SubscribeRequestValidator.faultOfNext(
                         SubscribeRequest.newBuilder().setStart(good).build(), false))
                 .contains("a second time");
-        assertThat(SubscribeRequestValidator.faultOfNext(SubscribeRequest.getDefaultInstance(), true))
-                .contains("without content");
+        SubscribeRequest ofALaterVersion = SubscribeRequest.newBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(
+                                99,
+                                UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                        .build())
+                .build();
+        assertThat(SubscribeRequestValidator.faultOfNext(ofALaterVersion, true)).contains("does not know");
     }
 
     @Test
@@ -397,6 +501,26 @@ final class SubscribePollLoopTest {
                         .setGroup(group)
                         .setCreditBytes(creditBytes))
                 .build());
+    }
+
+    private void start(SubscribeRequest.Start.Builder start) {
+        session.onNext(SubscribeRequest.newBuilder().setStart(start).build());
+    }
+
+    private static SubscribeRequest.Start.Builder groupStart() {
+        return SubscribeRequest.Start.newBuilder().addTopics("t").setGroup("g").setCreditBytes(1_000);
+    }
+
+    private static SubscribeRequest.SeekTarget.Builder target(TopicPartition partition) {
+        return SubscribeRequest.SeekTarget.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition());
+    }
+
+    private static SubscribeRequest seek(SubscribeRequest.SeekTarget.Builder... targets) {
+        SubscribeRequest.Seek.Builder seek = SubscribeRequest.Seek.newBuilder();
+        List.of(targets).forEach(seek::addTargets);
+        return SubscribeRequest.newBuilder().setSeek(seek).build();
     }
 
     private static SubscribeRequest credit(long bytes) {

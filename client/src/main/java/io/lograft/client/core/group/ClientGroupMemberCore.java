@@ -308,7 +308,7 @@ public final class ClientGroupMemberCore {
      */
     private long timeoutMs(ClassicGroupRequest call) {
         boolean isHeld = call instanceof ClassicGroupRequest.Join || call instanceof ClassicGroupRequest.Sync;
-        return isHeld ? settings.classicRebalanceMs() + CALL_MS : CALL_MS;
+        return isHeld ? settings.rebalanceTimeoutMs() + CALL_MS : CALL_MS;
     }
 
     private void revoke(ClientGroupMemberEffect.Revoke revoke) {

@@ -12,7 +12,8 @@ import java.util.List;
  * @param assignor the server-side assignor; empty to let the broker choose
  * @param assignors the client-side assignors for the classic protocol; empty if the coordinator assigns
  * @param sessionTimeoutMs the session timeout; 0 for the broker's default
- * @param rebalanceTimeoutMs the rebalance timeout; 0 for the broker's default
+ * @param rebalanceTimeoutMs the rebalance timeout; 0 for the maximum poll interval, because a member gives partitions
+ *     up only when it polls
  * @param maxPollIntervalMs the member leaves the group if its application does not poll for this long
  */
 public record ClientGroupMemberSettings(
@@ -25,11 +26,13 @@ public record ClientGroupMemberSettings(
         int rebalanceTimeoutMs,
         long maxPollIntervalMs) {
     private static final int SESSION_MS_DEFAULT = 10_000;
-    private static final int REBALANCE_MS_DEFAULT = 60_000;
     private static final long HEARTBEAT_MS_MAX = 1_000;
 
     public ClientGroupMemberSettings {
         assignors = List.copyOf(assignors);
+        if (rebalanceTimeoutMs == 0) {
+            rebalanceTimeoutMs = (int) Math.min(maxPollIntervalMs, Integer.MAX_VALUE);
+        }
     }
 
     /** Returns true if the consumer uses the classic group protocol, in which a member computes the assignment. */
@@ -40,11 +43,6 @@ public record ClientGroupMemberSettings(
     /** The session timeout that a classic member joins with. */
     public int classicSessionMs() {
         return sessionTimeoutMs == 0 ? SESSION_MS_DEFAULT : sessionTimeoutMs;
-    }
-
-    /** The rebalance timeout that a classic member joins with. */
-    public int classicRebalanceMs() {
-        return rebalanceTimeoutMs == 0 ? REBALANCE_MS_DEFAULT : rebalanceTimeoutMs;
     }
 
     /** Creates the state machine for the member's protocol. {@code memberId} must be unique. */

@@ -114,7 +114,7 @@ final class ClassicGroupRequestSender {
         JoinGroupRequest.Builder request = JoinGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setSessionTimeoutMs(settings.classicSessionMs())
-                .setRebalanceTimeoutMs(settings.classicRebalanceMs())
+                .setRebalanceTimeoutMs(settings.rebalanceTimeoutMs())
                 .setMemberId(join.memberId())
                 .setGroupInstanceId(settings.instanceId())
                 .setProtocolType("consumer")

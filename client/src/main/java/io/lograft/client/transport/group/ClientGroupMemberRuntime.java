@@ -38,6 +38,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an SDK consumer in its group, even while the application is busy. It runs the membership logic,
@@ -46,6 +48,8 @@ import java.util.function.LongConsumer;
  * of the same name in {@link ClientGroupMemberCore}.
  */
 public final class ClientGroupMemberRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientGroupMemberRuntime.class);
+
     private final Session session;
     private final ClientLoop loop;
     private final ClientGroupMemberSettings settings;
@@ -296,6 +300,13 @@ public final class ClientGroupMemberRuntime {
 
         @Override
         public void publishStale(boolean isStaleNow) {
+            if (isStaleNow && !isStale) {
+                LOG.warn(
+                        "group '{}': this consumer leaves, because it has not polled for its maxPollInterval of {} ms;"
+                                + " its uncommitted records are delivered again",
+                        settings.groupId(),
+                        settings.maxPollIntervalMs());
+            }
             isStale = isStaleNow;
         }
     }

@@ -1,4 +1,4 @@
-package io.lograft.client.transport.queue;
+package io.lograft.client.transport;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Tracks the records that an application produces while it handles a record from a queue (share group). The SDK waits
- * for these sends before it acknowledges the handled record. Tracking is needed because a handler such as
+ * Tracks the records that an application produces while it handles a record of a queue or a group. The SDK waits
+ * for these sends before it acknowledges or commits the handled record. Tracking is needed because a handler such as
  * {@code delivery -> producer.send(...)} silently discards the future of its send. Owned by: the handler's thread.
  */
-public final class QueueHandlerSendTracker implements AutoCloseable {
-    private static final ThreadLocal<QueueHandlerSendTracker> CURRENT = new ThreadLocal<>();
+public final class HandlerSendTracker implements AutoCloseable {
+    private static final ThreadLocal<HandlerSendTracker> CURRENT = new ThreadLocal<>();
 
     private final Deque<TrackedFuture<?>> sends = new ArrayDeque<>();
 
@@ -78,18 +78,18 @@ public final class QueueHandlerSendTracker implements AutoCloseable {
         }
     }
 
-    private QueueHandlerSendTracker() {}
+    private HandlerSendTracker() {}
 
     /** Collects the sends of this thread until it is closed. */
-    public static QueueHandlerSendTracker begin() {
-        QueueHandlerSendTracker begun = new QueueHandlerSendTracker();
+    public static HandlerSendTracker begin() {
+        HandlerSendTracker begun = new HandlerSendTracker();
         CURRENT.set(begun);
         return begun;
     }
 
     /** Tracks a send, and returns the future for the application. Outside a handler, returns the given one. */
     public static <T> CompletableFuture<T> track(CompletableFuture<T> sent) {
-        QueueHandlerSendTracker current = CURRENT.get();
+        HandlerSendTracker current = CURRENT.get();
         if (current == null) {
             return sent;
         }
@@ -110,6 +110,35 @@ public final class QueueHandlerSendTracker implements AutoCloseable {
                 send.get();
             }
         }
+    }
+
+    /** Works like {@link #await}, and leaves an interrupt for later. Each send ends within its delivery timeout. */
+    public void awaitUninterruptibly() throws ExecutionException {
+        boolean isInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    await();
+                    return;
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Returns true if each send is written, or the handler has waited for it. */
+    public boolean isSettled() {
+        return sends.isEmpty() || sends.stream().allMatch(TrackedFuture::isSettled);
+    }
+
+    /** Returns true if each send is written or has failed. */
+    public boolean isDone() {
+        return sends.stream().allMatch(TrackedFuture::isDone);
     }
 
     @Override
