@@ -64,10 +64,15 @@ public final class SimGroupClients {
 
     /** Starts the members, and their faults. */
     public void begin(SimCoordination coordinator) {
-        coordination = coordinator;
+        connect(coordinator);
         records.grow(topic.partitionCount());
         kinds.forEach(this::makeSlots);
         faultLater();
+    }
+
+    /** Sets the coordinator, for a run that starts its own members. */
+    void connect(SimCoordination coordinator) {
+        coordination = coordinator;
     }
 
     private void makeSlots(String groupId, SimKind kind) {

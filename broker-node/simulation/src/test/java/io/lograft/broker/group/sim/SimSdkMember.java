@@ -38,16 +38,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * A process that runs the SDK's {@link ClientGroupMemberCore}, and is its port to simulated time, metadata and
- * connections.
- */
-final class SimSdkMember implements SimMember, ClientGroupMemberPort {
-    private final SimProcess process;
+/** A process that runs the SDK's {@link ClientGroupMemberCore} under an application whose handler takes no time. */
+final class SimSdkMember extends SimSdkPort implements SimMember {
     private final SimPlace place;
-    private final ClientGroupMemberSettings settings;
     private final HandoverChecker handovers;
-    private final ClientGroupMemberStateMachine membership;
     private final ClientGroupMemberCore member;
     private final SimApplication application;
 
@@ -60,10 +54,8 @@ final class SimSdkMember implements SimMember, ClientGroupMemberPort {
     private int extraTopics;
 
     SimSdkMember(SimProcess process, SimPlace place, ClientGroupMemberSettings settings) {
-        this.process = process;
+        super(process, settings);
         this.place = place;
-        this.settings = settings;
-        this.membership = settings.newMembership(process.name());
         this.handovers = new HandoverChecker(membership, process, place.groupId());
         this.member = new ClientGroupMemberCore(settings, handovers, this);
         this.application = new SimApplication(process, place.groupId(), member, this::isAdded);
@@ -94,13 +86,6 @@ final class SimSdkMember implements SimMember, ClientGroupMemberPort {
 
     // ---- metadata
 
-    private static ClientMetadataSnapshot viewOf(int partitionCount) {
-        List<ClientMetadataSnapshot.Partition> partitions =
-                Collections.nCopies(partitionCount, new ClientMetadataSnapshot.Partition(1, 0));
-        ClientMetadataSnapshot.Topic topic = new ClientMetadataSnapshot.Topic(SimTopic.NAME, SimTopic.ID, partitions);
-        return new ClientMetadataSnapshot("simulated", partitionCount, 1, Map.of(), Map.of(SimTopic.NAME, topic));
-    }
-
     private void see() {
         firstCount = view.isEmpty() ? process.partitionCount() : firstCount;
         view = viewOf(process.partitionCount());
@@ -125,23 +110,6 @@ final class SimSdkMember implements SimMember, ClientGroupMemberPort {
             }
             watchTopic();
         });
-    }
-
-    // ---- time
-
-    @Override
-    public long nowMs() {
-        return process.world().nowMs();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        process.after(0, task);
-    }
-
-    @Override
-    public void schedule(Runnable task, long delayMs) {
-        process.after(delayMs, task);
     }
 
     // ---- the application
@@ -209,193 +177,16 @@ final class SimSdkMember implements SimMember, ClientGroupMemberPort {
         subscribe();
     }
 
-    // ---- requests
+    // ---- commits
 
-    private GroupMemberIdentity identity(String memberId) {
-        return new GroupMemberIdentity(memberId, place.instanceId(), place.name(), "10.0.0.1");
+    @Override
+    void commitRefused(Set<PartitionId> partitions, Failure failure) {
+        handovers.commitRefused(partitions, failure);
     }
 
     @Override
-    public void heartbeat(
-            String memberId, ClientGroupMemberEffect.Send send, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
-        GroupRequest request = new GroupRequest.ConsumerHeartbeat(
-                place.groupId(),
-                identity(memberId),
-                send.memberEpoch(),
-                place.timeouts(),
-                new io.lograft.broker.group.GroupMemberSubscription(
-                        settings.assignor(),
-                        send.subscription().topics(),
-                        send.subscription().pattern()),
-                send.owned(),
-                send.maxWaitMs());
-        caller(send.number(), timeoutMs, done).ask(request, reply -> {
-            if (!(reply instanceof GroupReply.Assigned assigned)) {
-                // It has left.
-                return new ClientGroupMemberEvent.HeartbeatAccepted(
-                        send.number(), ClientGroupMemberStateMachine.NO_EPOCH, Set.of(), 1);
-            }
-            tookAll(assigned.memberEpoch(), assigned.assignment());
-            if (send.memberEpoch() == ClientGroupMemberStateMachine.NO_EPOCH) {
-                process.mayLoseCoordinator();
-            }
-            return new ClientGroupMemberEvent.HeartbeatAccepted(
-                    send.number(), assigned.memberEpoch(), assigned.assignment(), assigned.heartbeatIntervalMs());
-        });
-    }
-
-    private void tookAll(int epoch, Set<PartitionId> partitions) {
-        String owner = place.isStatic() ? place.instanceId() : membership.memberId();
-        partitions.forEach(partition -> process.checker().took(place.groupId(), epoch, partition.partition(), owner));
-    }
-
-    /** Sends a request whose outcome is an event of the membership. */
-    private interface Caller {
-        void ask(GroupRequest request, Function<GroupReply, ClientGroupMemberEvent> answered);
-    }
-
-    private Caller caller(long number, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
-        return (request, answered) -> process.send(
-                request,
-                timeoutMs,
-                reply -> done.accept(
-                        reply instanceof Refused refused
-                                ? new ClientGroupMemberEvent.Refused(number, failure(refused))
-                                : answered.apply(reply)));
-    }
-
-    private static Failure failure(Refused refused) {
-        return new Failure(refused.code(), refused.message());
-    }
-
-    @Override
-    public void call(ClientGroupMemberEffect.Call effect, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
-        long number = effect.number();
-        ClassicGroupRequest call = effect.call();
-        Caller caller = caller(number, timeoutMs, done);
-        if (call instanceof ClassicGroupRequest.Join join) {
-            OpaqueBytes metadata = OpaqueBytes.of(ConsumerProtocol.subscription(join.subscription()));
-            List<GroupRequest.Protocol> protocols = join.assignors().stream()
-                    .map(name -> new GroupRequest.Protocol(name, metadata))
-                    .toList();
-            GroupRequest request = new GroupRequest.Join(
-                    place.groupId(), identity(join.memberId()), place.timeouts(), "consumer", protocols);
-            caller.ask(request, reply -> joined(number, (GroupReply.Joined) reply));
-        } else if (call instanceof ClassicGroupRequest.Sync sync) {
-            List<GroupRequest.Assignment> assignments = new ArrayList<>();
-            new TreeMap<>(sync.assignments())
-                    .forEach((member, partitions) -> assignments.add(new GroupRequest.Assignment(
-                            member, OpaqueBytes.of(ConsumerProtocol.assignment(partitions)))));
-            MemberRef self = new MemberRef(sync.memberId(), place.instanceId(), sync.generation());
-            caller.ask(new GroupRequest.Sync(place.groupId(), self, assignments), reply -> {
-                List<TopicPartition> partitions = SimSdkKind.assignment(((GroupReply.Synced) reply).assignment());
-                Set<PartitionId> ids = new TreeSet<>();
-                partitions.forEach(partition -> ids.add(SimTopic.partition(partition.partition())));
-                tookAll(sync.generation(), ids);
-                return new ClientGroupMemberEvent.Synced(number, partitions);
-            });
-        } else if (call instanceof ClassicGroupRequest.Heartbeat heartbeat) {
-            MemberRef self = new MemberRef(heartbeat.memberId(), place.instanceId(), heartbeat.generation());
-            caller.ask(
-                    new GroupRequest.Heartbeat(place.groupId(), self),
-                    reply -> new ClientGroupMemberEvent.Accepted(number));
-        } else if (call instanceof ClassicGroupRequest.Describe) {
-            caller.ask(new GroupRequest.Describe(place.groupId()), reply -> {
-                List<TopicPartition> partitions = new ArrayList<>();
-                ((GroupReply.Described) reply)
-                        .description()
-                        .members()
-                        .forEach(member ->
-                                SimSdkKind.assignment(member.assignment()).forEach(partitions::add));
-                return new ClientGroupMemberEvent.Described(number, partitions);
-            });
-        } else if (call instanceof ClassicGroupRequest.Leave leave) {
-            MemberRef self = new MemberRef(leave.memberId(), place.instanceId(), -1);
-            caller.ask(
-                    new GroupRequest.Leave(place.groupId(), self),
-                    reply -> new ClientGroupMemberEvent.Accepted(number));
-        }
-    }
-
-    private ClientGroupMemberEvent joined(long number, GroupReply.Joined joined) {
-        process.mayLoseCoordinator();
-        Map<String, MemberSubscription> members = new HashMap<>();
-        joined.members().forEach(member -> {
-            MemberSubscription told =
-                    ConsumerProtocol.subscription(member.metadata().toArray());
-            members.put(
-                    member.memberId(), member.instanceId().isEmpty() ? told : told.withInstanceId(member.instanceId()));
-        });
-        return new ClientGroupMemberEvent.Joined(
-                number,
-                joined.generationId(),
-                joined.protocolName(),
-                joined.memberId(),
-                joined.leaderId(),
-                members,
-                joined.skipsAssignment());
-    }
-
-    // ---- offsets
-
-    @Override
-    public void fetchOffsets(
-            List<TopicId> needed, long timeoutMs, BiConsumer<ClientFetchedGroupOffsets, Failure> done) {
-        process.send(new GroupRequest.FetchOffsets(place.groupId()), timeoutMs, reply -> {
-            if (reply instanceof Refused refused) {
-                done.accept(null, failure(refused));
-                return;
-            }
-            Map<PartitionId, OffsetCommitEntry> points = new HashMap<>();
-            Map<PartitionId, Long> committedAtMs = new HashMap<>();
-            ((GroupReply.Offsets) reply).offsets().forEach((partition, offset) -> {
-                points.put(partition, new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), ""));
-                committedAtMs.put(partition, offset.committedAtMs());
-            });
-            boolean isIgnored = process.mutation() == GroupMutation.OFFSETS_NOT_FETCHED;
-            done.accept(
-                    isIgnored ? ClientFetchedGroupOffsets.NONE : ClientFetchedGroupOffsets.of(points, committedAtMs),
-                    null);
-        });
-    }
-
-    @Override
-    public void commit(
-            Committer committer,
-            Map<PartitionId, OffsetCommitEntry> points,
-            long timeoutMs,
-            BiConsumer<Map<PartitionId, Failure>, Failure> done) {
-        List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
-        new TreeMap<>(points).forEach((partition, point) -> {
-            if (process.mutation().isSent(point)) {
-                offsets.add(new GroupRequest.OffsetCommit(partition, point.offset(), point.leaderEpoch(), ""));
-            }
-        });
-        MemberRef self = new MemberRef(committer.memberId(), committer.instanceId(), committer.epoch());
-        process.send(new GroupRequest.CommitOffsets(place.groupId(), self, offsets), timeoutMs, reply -> {
-            if (reply instanceof Refused refused) {
-                handovers.commitRefused(points.keySet(), failure(refused));
-                done.accept(null, failure(refused));
-                return;
-            }
-            Map<PartitionId, Failure> refusals = new HashMap<>();
-            for (int i = 0; i < offsets.size(); i++) {
-                CommitResult result = ((GroupReply.Committed) reply).results().get(i);
-                if (result.code() == ErrorCode.NONE) {
-                    acknowledged(offsets.get(i));
-                } else {
-                    Failure failure = new Failure(result.code(), result.message());
-                    handovers.commitRefused(points.keySet(), failure);
-                    refusals.put(result.partition(), failure);
-                }
-            }
-            done.accept(refusals, null);
-        });
-    }
-
-    private void acknowledged(GroupRequest.OffsetCommit offset) {
+    void acknowledged(GroupRequest.OffsetCommit offset) {
         int partition = offset.partition().partition();
-        process.checker().acknowledged(place.groupId(), partition, offset.offset());
         process.reading()
                 .committed(
                         place.groupId(),
