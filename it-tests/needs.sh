@@ -80,6 +80,7 @@ install_programs() {
   fi
   if wants_kdc; then unpack_kdc; fi
   if wants clients; then unpack_shipper; fi
+  if wants clients; then unpack_nginx; fi
   if wants commands; then install_grpcurl; fi
   need_node
 }
@@ -111,6 +112,14 @@ unpack_shipper() {
   mkdir -p target/syslog-ng
   (cd target/syslog-ng && apt-get download -q "${packages[@]}" ${libraries[@]+"${libraries[@]}"} > /dev/null &&
     for deb in *.deb; do dpkg-deb -x "$deb" .; done)
+}
+
+# Unpacked and not installed, as its package would start a server.
+unpack_nginx() {
+  if [[ -x target/nginx/usr/sbin/nginx ]] || ! apt-cache show nginx &> /dev/null; then return 0; fi
+  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
+  mkdir -p target/nginx
+  (cd target/nginx && apt-get download -q nginx > /dev/null && dpkg-deb -x nginx_*.deb .)
 }
 
 # The sources of other locales, and the C library's messages in German.

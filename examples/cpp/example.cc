@@ -7,7 +7,11 @@
 
 using namespace lograft::v1;
 
-constexpr int kCount = 20, kCreditBytes = 1 << 20;
+constexpr int kCount = 20;
+// Little credit, because a revocation waits behind the records that were sent before it.
+constexpr int kCreditBytes = 4096;
+// The partitions go to other members if the handler hangs for this long.
+constexpr int kMaxPollIntervalMs = 300000;
 
 grpc::Status Publish(LogService::Stub& stub, const std::string& topic) {
   grpc::ClientContext context;
@@ -32,11 +36,15 @@ grpc::Status Consume(LogService::Stub& stub, const std::string& topic, const std
   request.mutable_start()->add_topics(topic);
   request.mutable_start()->set_group(group);
   request.mutable_start()->set_credit_bytes(kCreditBytes);
+  request.mutable_start()->set_max_poll_interval_ms(kMaxPollIntervalMs);
   request.mutable_start()->set_warnings(true);
   stream->Write(request);
   int committed = 0;
   for (SubscribeResponse answer; stream->Read(&answer);) {
     if (!answer.warning().empty()) std::cerr << answer.warning() << "\n";
+    for (const auto& lost : answer.lost()) std::cerr << "lost partition " << lost.partition() << "\n";
+    for (const auto& result : answer.committed())
+      if (result.has_failure()) std::cerr << result.failure().message() << "\n";
     if (committed >= kCount) continue;
     for (const LogRecord& record : answer.records()) {
       std::cout << "consumed " << record.partition() << "@" << record.offset() << " " << record.value() << "\n";

@@ -14,7 +14,13 @@ import (
 	"google.golang.org/grpc"
 )
 
-const count, creditBytes = 20, 1 << 20
+const (
+	count = 20
+	// Little credit, because a revocation waits behind the records that were sent before it.
+	creditBytes = 4096
+	// The partitions go to other members if the handler hangs for this long.
+	maxPollIntervalMs = 300000
+)
 
 func check(err error) {
 	if err != nil {
@@ -45,13 +51,22 @@ func main() {
 	}
 	in, err := client.Subscribe(context.Background())
 	check(err)
-	start := &pb.SubscribeRequest_Start{Topics: []string{topic}, Group: os.Args[3], CreditBytes: creditBytes, Warnings: true}
+	start := &pb.SubscribeRequest_Start{Topics: []string{topic}, Group: os.Args[3], Warnings: true,
+		CreditBytes: creditBytes, MaxPollIntervalMs: maxPollIntervalMs}
 	check(in.Send(&pb.SubscribeRequest{Message: &pb.SubscribeRequest_Start_{Start: start}}))
 	for committed := 0; committed < count; {
 		answer, err := in.Recv()
 		check(err)
 		if answer.Warning != "" {
 			log.Print(answer.Warning)
+		}
+		for _, lost := range answer.Lost {
+			log.Printf("lost partition %d", lost.Partition)
+		}
+		for _, result := range answer.Committed {
+			if result.Failure != nil {
+				log.Print(result.Failure.Message)
+			}
 		}
 		for _, r := range answer.Records {
 			fmt.Printf("consumed %d@%d %s: %s\n", r.Partition, r.Offset, r.Key, r.Value)

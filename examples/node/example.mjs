@@ -7,7 +7,10 @@ import grpc from "@grpc/grpc-js";
 import protoLoader from "@grpc/proto-loader";
 
 const COUNT = 20;
-const CREDIT_BYTES = 1 << 20;
+// Little credit, because a revocation waits behind the records that were sent before it.
+const CREDIT_BYTES = 4096;
+// The partitions go to other members if the handler hangs for this long.
+const MAX_POLL_INTERVAL_MS = 300_000;
 const protos = fileURLToPath(new URL("../../proto/src/main/proto", import.meta.url));
 const definition = protoLoader.loadSync("lograft/v1/log_service.proto", {
   includeDirs: [protos], longs: Number, enums: String,
@@ -34,8 +37,10 @@ function consume(client, topic, group) {
   return new Promise((resolve, reject) => {
     const call = client.Subscribe();
     let read = 0;
-    call.on("data", ({ records = [], revoked = [], creditUsed = 0, warning }) => {
+    call.on("data", ({ records = [], revoked = [], lost = [], committed = [], creditUsed = 0, warning }) => {
       if (warning) console.warn(warning);
+      const repeated = [...lost, ...committed.filter(({ failure }) => failure)];
+      if (repeated.length > 0) console.warn("records will be delivered again:", repeated);
       if (read >= COUNT) return;
       for (const { partition, offset, key, value } of records) {
         console.log(`consumed ${partition}@${offset} ${key}: ${value}`);
@@ -48,7 +53,7 @@ function consume(client, topic, group) {
       if (read >= COUNT) call.end();
     });
     call.on("error", reject).on("end", resolve);
-    call.write({ start: { topics: [topic], group, creditBytes: CREDIT_BYTES, warnings: true } });
+    call.write({ start: { topics: [topic], group, creditBytes: CREDIT_BYTES, maxPollIntervalMs: MAX_POLL_INTERVAL_MS, warnings: true } });
   });
 }
 

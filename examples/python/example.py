@@ -10,7 +10,10 @@ from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc
 
 COUNT = 20
-CREDIT_BYTES = 1 << 20
+# Little credit, because a revocation waits behind the records that were sent before it.
+CREDIT_BYTES = 4096
+# The partitions go to other members if the handler hangs for this long.
+MAX_POLL_INTERVAL_MS = 300_000
 
 
 def publish(stub, topic):
@@ -28,11 +31,14 @@ def publish(stub, topic):
 def consume(stub, topic, group):
     requests: "queue.SimpleQueue[log.SubscribeRequest | None]" = queue.SimpleQueue()
     send = lambda **message: requests.put(log.SubscribeRequest(**message))
-    send(start=log.SubscribeRequest.Start(topics=[topic], group=group, credit_bytes=CREDIT_BYTES, warnings=True))
+    send(start=log.SubscribeRequest.Start(
+        topics=[topic], group=group, credit_bytes=CREDIT_BYTES, max_poll_interval_ms=MAX_POLL_INTERVAL_MS, warnings=True))
     read = 0
     for answer in stub.Subscribe(iter(requests.get, None)):
         if answer.warning:
             print(answer.warning, file=sys.stderr)
+        if answer.lost or any(each.HasField("failure") for each in answer.committed):
+            print("records will be delivered again:", *answer.lost, *answer.committed, file=sys.stderr)
         for record in answer.records:
             print(f"consumed {record.partition}@{record.offset} {record.key.decode()}: {record.value.decode()}")
         if answer.records:

@@ -1,5 +1,6 @@
 package io.lograft.it.clients;
 
+import io.lograft.it.fixtures.PageProgram;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Credentials;

@@ -1,0 +1,38 @@
+"""An application of the suite that runs the manual's loops: with_generated_code.py ROLE NAME INSTANCE
+
+The suite saves the loops beside this file. Only their names and their timeouts are replaced.
+"""
+import os
+import queue
+import re
+import sys
+import threading
+from pathlib import Path
+
+import grpc
+import handler
+from lograft.v1 import log_service_pb2 as log
+from lograft.v1 import log_service_pb2_grpc as services
+
+role, name, instance = sys.argv[1:]
+stub = services.LogServiceStub(grpc.insecure_channel(os.environ["LOGRAFT_BOOTSTRAP"], [("grpc.enable_http_proxy", 0)]))
+
+
+def write(result):
+    stub.PublishOne(log.PublishOneRequest(topic=f"{name}-out", record=log.NewRecord(value=result)))
+
+
+source = "".join(Path(__file__).with_name(f"{part}.loop").read_text() for part in ("HEARTBEATS", role))
+for printed, own in {"orders": name, "billing": name, "billing-1": instance, "invoices": f"{name}-out"}.items():
+    source = source.replace(f'"{printed}"', repr(own))
+for pattern, scale in {
+    r"(?<=get\(timeout=)\d+": lambda seconds: seconds / handler.TIME_FACTOR,
+    r'(?<=heartbeats", ")\d+': lambda ms: round(max(1000 * handler.LIVENESS_SECONDS_MIN, ms / handler.TIME_FACTOR)),
+    r"(?<=max_poll_interval_ms=)\d+": lambda ms: round(ms / handler.POLL_INTERVAL_FACTOR),
+}.items():
+    source = re.sub(pattern, lambda number, scale=scale: str(scale(int(number[0]))), source)
+exec(source, {
+    "log": log, "queue": queue, "stub": stub, "sys": sys, "threading": threading,
+    "handle": lambda record: handler.handle(record.value, write),
+    "invoice_lines": lambda record: handler.handle(record.value),
+})
