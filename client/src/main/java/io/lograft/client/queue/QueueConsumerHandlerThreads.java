@@ -36,7 +36,23 @@ final class QueueConsumerHandlerThreads {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
-    private volatile long nextWarningMs = Long.MIN_VALUE;
+    private final Warnings failures = new Warnings();
+    private final Warnings losses = new Warnings();
+
+    /** Warnings of one kind. An outage affects every record, so most of them are logged only for debugging. */
+    private static final class Warnings {
+        private volatile long nextMs = Long.MIN_VALUE;
+
+        void log(String format, Object... arguments) {
+            long nowMs = ClientLoop.nowMs();
+            if (nowMs >= nextMs) {
+                nextMs = nowMs + WARN_EVERY_MS;
+                LOG.warn(format, arguments);
+            } else {
+                LOG.debug(format, arguments);
+            }
+        }
+    }
 
     QueueConsumerHandlerThreads(String queue, QueueWorkerRuntime runtime, Deliveries deliveries, QueueHandler handler) {
         this.queue = queue;
@@ -107,21 +123,15 @@ final class QueueConsumerHandlerThreads {
             delivery.ack();
         } catch (Exception e) {
             delivery.retry(e.toString());
-            warn(delivery, e);
+            failures.log("the handler of queue {} failed on {}", queue, delivery, e);
         }
+        var unused = delivery.settled().whenComplete((settled, lost) -> {
+            if (lost != null) {
+                losses.log("queue {} delivers {} again: {}", queue, delivery, FutureErrors.unwrap(lost).getMessage());
+            }
+        });
         // An interrupt that a handler leaves behind is not meant for the next record.
         Thread.interrupted();
-    }
-
-    /** An outage fails every record, so most failures are logged only for debugging. */
-    private void warn(Delivery delivery, Exception cause) {
-        long nowMs = ClientLoop.nowMs();
-        if (nowMs >= nextWarningMs) {
-            nextWarningMs = nowMs + WARN_EVERY_MS;
-            LOG.warn("the handler of queue {} failed on {}", queue, delivery, cause);
-        } else {
-            LOG.debug("the handler of queue {} failed on {}", queue, delivery, cause);
-        }
     }
 
     boolean hasCurrentThread() {

@@ -95,23 +95,7 @@ class FirstProgramsTest {
                 .containsExactlyInAnyOrder("paid 10", "paid 10", "paid 30");
     }
 
-    /** Compiles it for the oldest Java that the SDK supports, and returns the command that runs it. */
     private String[] compile(PageProgram program) throws IOException {
-        Matcher name = Pattern.compile("public class (\\w+)").matcher(program.source());
-        assertThat(name.find()).as("a whole program: %s", program.source()).isTrue();
-        Path file = program.save(folder.resolve(name.group(1) + ".java"), shared.bootstrap());
-        String classPath = System.getProperty("java.class.path");
-        ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        int status = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, errors, "--release", "17", "-proc:none", "-cp", classPath, file.toString());
-        assertThat(status).as(() -> errors.toString(StandardCharsets.UTF_8)).isZero();
-        return new String[] {
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            folder + ":" + classPath,
-            name.group(1)
-        };
+        return program.compile(folder, shared.bootstrap());
     }
 }

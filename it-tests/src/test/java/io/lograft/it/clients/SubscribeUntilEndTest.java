@@ -1,0 +1,114 @@
+package io.lograft.it.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.TransactionalProducer;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.RawCalls;
+import io.lograft.it.fixtures.SharedCluster;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.SubscribeResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Subscribe streams that begin at a time, and end where their topic ended. */
+@Tag("clients")
+class SubscribeUntilEndTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final String TOPIC = "nightly";
+
+    @RegisterExtension
+    final SharedCluster shared = new SharedCluster(1);
+
+    /** Each partition with records ends with the marker of a transaction, which no client commits. The last is empty. */
+    @Test
+    void allMembersEndOnceTheGroupHasReadFromItsStartTimeToTheEnds() throws Exception {
+        long nowMs = System.currentTimeMillis();
+        try (Lograft cluster = Lograft.connect(shared.bootstrap());
+                RawCalls calls = new RawCalls(shared.brokers().address(1));
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            cluster.admin().createTopic(NewTopic.of(TOPIC).withPartitions(4));
+            write(cluster, "early", nowMs - 60_000);
+            write(cluster, "wanted", nowMs);
+            SubscribeRequest.Start start = SubscribeRequest.Start.newBuilder()
+                    .addTopics(TOPIC)
+                    .setGroup("nightly-job")
+                    .setCreditBytes(1)
+                    .setReportStart(true)
+                    .setStartTimeMs(nowMs - 1_000)
+                    .setUntilEnd(true)
+                    .build();
+            List<BlockingClientCall<SubscribeRequest, SubscribeResponse>> streams = new ArrayList<>();
+            for (int member = 0; member < 2; member++) {
+                streams.add(LogServiceGrpc.newBlockingV2Stub(calls.channel()).withDeadlineAfter(WAIT).subscribe());
+                streams.getLast().write(SubscribeRequest.newBuilder().setStart(start).build());
+            }
+            Eventually.holds(
+                    WAIT,
+                    "both have joined",
+                    () -> cluster.admin().groups().describe("nightly-job").members().size() == 2);
+            write(cluster, "late", nowMs);
+
+            List<Future<List<String>>> members =
+                    streams.stream().map(stream -> threads.submit(() -> readToTheEnd(stream))).toList();
+            List<String> read = new ArrayList<>();
+            for (Future<List<String>> member : members) {
+                read.addAll(member.get());
+            }
+
+            assertThat(read).containsExactlyInAnyOrderElementsOf(IntStream.range(0, 30).mapToObj(n -> "wanted " + n).toList());
+        }
+    }
+
+    private static void write(Lograft cluster, String kind, long timestampMs) {
+        try (TransactionalProducer producer = cluster.transactionalProducer("nightly-writer")) {
+            producer.begin();
+            for (int n = 0; n < 30; n++) {
+                var unused = producer.send(ProducerRecord.of(TOPIC, kind + " " + n).withPartition(n % 3).withTimestamp(timestampMs));
+            }
+            producer.commit();
+        }
+    }
+
+    /** The stream stays open afterwards, so the other member cannot end just because it gets these partitions. */
+    private static List<String> readToTheEnd(BlockingClientCall<SubscribeRequest, SubscribeResponse> stream)
+            throws InterruptedException, StatusException {
+        List<String> values = new ArrayList<>();
+        for (SubscribeResponse answer = stream.read(); !answer.getAtEnd(); answer = stream.read()) {
+            for (LogRecord record : answer.getRecordsList()) {
+                values.add(record.getValue().toStringUtf8());
+                SubscribeRequest.Builder commit = SubscribeRequest.newBuilder();
+                commit.getCommitBuilder()
+                        .addPositionsBuilder()
+                        .setTopic(TOPIC)
+                        .setPartition(record.getPartition())
+                        .setOffset(record.getOffset() + 1);
+                stream.write(commit.build());
+            }
+            if (answer.getCreditUsed() > 0) {
+                stream.write(SubscribeRequest.newBuilder().setCreditBytes(answer.getCreditUsed()).build());
+            }
+            if (answer.getRevokedCount() > 0) {
+                stream.write(SubscribeRequest.newBuilder()
+                        .setRelease(SubscribeRequest.Release.newBuilder().addAllPartitions(answer.getRevokedList()))
+                        .build());
+            }
+        }
+        return values;
+    }
+}
