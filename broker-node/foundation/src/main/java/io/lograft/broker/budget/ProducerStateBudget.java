@@ -24,6 +24,9 @@ import java.util.function.ToLongFunction;
  *       under a name that the application chose, are dropped only if they alone would fill the heap.
  * </ol>
  *
+ * <p>The lists of the sequences that named producers have skipped use only the part of the budget that the states leave
+ * free. A log forgets its lists when there is no such room.
+ *
  * <p>Safe for use by several threads.
  */
 public final class ProducerStateBudget {
@@ -33,6 +36,9 @@ public final class ProducerStateBudget {
 
     /** A state takes 260 to 560 bytes, depending on its batches. This is the estimate for one with two. */
     public static final int STATE_BYTES = 360;
+
+    /** The list of a named producer's skipped sequences takes about 630 bytes, so it counts as this many states. */
+    private static final int STATES_PER_GAP_LIST = 2;
 
     /** With more names than this allows, a broker may not be able to start. */
     private static final int HEAP_BYTES_PER_NAME_MIN = 800;
@@ -73,6 +79,7 @@ public final class ProducerStateBudget {
     private final AtomicLong states = new AtomicLong();
     private final AtomicLong ledStates = new AtomicLong();
     private final AtomicLong namedStates = new AtomicLong();
+    private final AtomicLong gapLists = new AtomicLong();
     private volatile long refusingUntilMs = Long.MIN_VALUE;
 
     // These two are guarded by this object's monitor.
@@ -85,7 +92,16 @@ public final class ProducerStateBudget {
         this.statesMax = statesMax;
         this.idleMsMin = idleMin.toMillis();
         this.heap = heap;
-        heap.count(() -> states.get() * STATE_BYTES);
+        heap.count(() -> statesWithGapLists() * STATE_BYTES);
+    }
+
+    private long statesWithGapLists() {
+        return states.get() + gapLists.get() * STATES_PER_GAP_LIST;
+    }
+
+    /** Returns false if the logs must forget the sequences that their named producers have skipped. */
+    public boolean hasRoomForGapLists() {
+        return statesWithGapLists() <= statesMax && !heap.isStateFull();
     }
 
     public int statesMax() {
@@ -171,6 +187,7 @@ public final class ProducerStateBudget {
     public final class Account implements AutoCloseable {
         private volatile int count;
         private volatile int namedCount;
+        private int gapListCount;
         private boolean isLed;
 
         public void count(int now) {
@@ -186,6 +203,14 @@ public final class ProducerStateBudget {
             if (now != namedCount && accounts.contains(this)) {
                 namedStates.addAndGet(now - namedCount);
                 namedCount = now;
+            }
+        }
+
+        /** Sets for how many named producers the log keeps a list of skipped sequences. */
+        public void countGapLists(int now) {
+            if (now != gapListCount && accounts.contains(this)) {
+                gapLists.addAndGet(now - gapListCount);
+                gapListCount = now;
             }
         }
 
@@ -230,6 +255,7 @@ public final class ProducerStateBudget {
         public void close() {
             count(0);
             countNamed(0);
+            countGapLists(0);
             accounts.remove(this);
         }
     }

@@ -152,6 +152,7 @@ public final class PartitionLog {
     /** Records the sequences sent beside the batch appended last, which the log itself does not hold. */
     public void noteSequences(BatchHeader header, SentSequences sent) {
         contents.producers().noteFirst(header, sent);
+        contents.budgeted().gapsChanged();
     }
 
     /** The last batch that is known of a producer. */

@@ -22,6 +22,7 @@ final class ProducerStateLimiter implements AutoCloseable {
     private final ProducerStateBudget.Account account;
     private final ProducerStates states;
     private int checkedCount;
+    private int countedGapLists;
     private long forgottenSinceSnapshot;
 
     ProducerStateLimiter(String name, ProducerStateBudget budget, ProducerStates states) {
@@ -42,13 +43,30 @@ final class ProducerStateLimiter implements AutoCloseable {
 
     /** Updates the budget. Must be called after each addition to the states. */
     void added(long nowMs) {
+        gapsChanged();
         count();
         if (states.count() >= checkedCount + CHECK_INTERVAL) {
             dropOverflow(nowMs);
         }
     }
 
+    /** Updates the budget after a named producer may have skipped its first sequences. */
+    void gapsChanged() {
+        if (states.gapListCount() > countedGapLists) {
+            count();
+            forgetGapsWithoutRoom();
+        }
+    }
+
+    private void forgetGapsWithoutRoom() {
+        if (states.gapListCount() > 0 && !budget.hasRoomForGapLists()) {
+            states.forgetGaps();
+            count();
+        }
+    }
+
     void expire(long expiryMs, long nowMs) {
+        forgetGapsWithoutRoom();
         forget(() -> {
             states.expire(nowMs - expiryMs);
             states.expireSurplus(nowMs);
@@ -89,6 +107,8 @@ final class ProducerStateLimiter implements AutoCloseable {
     private void count() {
         account.count(states.count());
         account.countNamed(states.namedCount());
+        countedGapLists = states.gapListCount();
+        account.countGapLists(countedGapLists);
     }
 
     /** Runs an eviction, and returns true if it removed any producer. */

@@ -46,6 +46,55 @@ final class ProducerStateLimiterTest {
     }
 
     @Test
+    void skippedSequencesUseOnlyTheRoomThatTheStatesLeave() throws IOException {
+        harness = LogHarness.created(store, config);
+        long relay = skipSequence2("relay");
+        assertThat(isRefused(relay, 2)).isTrue();
+
+        for (int id = 0; id < 997; id++) {
+            append(id, 0, 0);
+        }
+        harness.log.expireProducers(0);
+        assertThat(isRefused(relay, 2)).isTrue();
+
+        append(997, 0, 0);
+        harness.log.expireProducers(0);
+        assertThat(isRefused(relay, 2)).isFalse();
+        assertThat(isRefused(skipSequence2("another"), 2)).isFalse();
+        assertThat(budget.states()).isEqualTo(1_000);
+        assertThat(budget.hasRoomForGapLists()).isTrue();
+    }
+
+    @Test
+    void skippedSequencesLeaveTheBudgetWithTheirProducers() throws IOException {
+        harness = LogHarness.created(store, config);
+        for (int i = 0; i < 300; i++) {
+            skipSequence2("old " + i);
+        }
+        harness.log.expireProducers(Duration.ofDays(2).toMillis());
+
+        long first = skipSequence2("first");
+        for (int i = 0; i < 300; i++) {
+            skipSequence2("new " + i);
+        }
+
+        assertThat(isRefused(first, 2)).isTrue();
+    }
+
+    private long skipSequence2(String name) throws IOException {
+        long id = NamedProducerId.of(name);
+        for (int sequence : new int[] {1, 3, 4, 5, 6, 7}) {
+            append(id, sequence, 0);
+        }
+        return id;
+    }
+
+    private boolean isRefused(long id, int sequence) {
+        BatchHeader batch = BatchHeader.read(Batches.ofProducer(id, 0, sequence, "x"), 0);
+        return harness.log.checkSequence(batch) instanceof SequenceCheckResult.Refused;
+    }
+
+    @Test
     void aCrashBringsBackFewOfTheForgottenProducers() throws IOException {
         harness = LogHarness.created(store, config);
         for (int id = 0; id < 5_000; id++) {

@@ -19,9 +19,16 @@ import java.util.Deque;
  * batch without a predecessor. The client must decide whether to resend the batch in that form, since only the client
  * knows whether its earlier batches were acknowledged.
  *
- * <p>A batch with no new sequence is a duplicate. Its offsets are looked up in a cache of the producer's latest
- * batches. They are found if the duplicate ends where a cached batch ends, or lies within a cached batch that has no
- * gaps.
+ * <p>A batch with no new sequence gets one of three answers:
+ *
+ * <ul>
+ *   <li>It is a duplicate with its offsets if it is found in the cache of the producer's latest batches: as a whole
+ *       batch, as the last record of one, or within one that has no gaps.
+ *   <li>It is out of order if it reaches into a gap between cached batches, or into one that the
+ *       {@link SkippedSequenceTracker} knows.
+ *   <li>Otherwise the partition cannot tell whether it was written or skipped. It is a duplicate without offsets, which
+ *       clients report as unverified. It must succeed, because producers resend from old checkpoints.
+ * </ul>
  *
  * <p>A batch that is partly new, or spans several cached batches, is refused as out of order. The client then splits
  * the batch until each piece is new, a duplicate, or a single record whose sequence was skipped and can no longer be
@@ -41,7 +48,8 @@ final class NamedProducerSequenceChecker {
      *
      * @param known the producer's cached batches, oldest first; null if there are none
      */
-    static SequenceCheckResult check(Deque<ProducerStates.Entry> known, BatchHeader batch, SentSequences sent) {
+    static SequenceCheckResult check(
+            Deque<ProducerStates.Entry> known, SkippedSequenceTracker skipped, BatchHeader batch, SentSequences sent) {
         long base = NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence());
         long last = NamedProducerId.sequence(batch.producerEpoch(), batch.lastSequence());
         long first = sent.first() == 0 ? base : sent.first();
@@ -64,7 +72,7 @@ final class NamedProducerSequenceChecker {
                             batch,
                             "it is unknown here, though it sent sequence " + sent.previous() + " before");
         }
-        long newest = lastOf(known.getLast());
+        long newest = known.getLast().lastNamedSequence();
         if (sent.previous() > newest) {
             return ProducerStates.refused(
                     ErrorCode.LOG_TRUNCATED,
@@ -75,9 +83,12 @@ final class NamedProducerSequenceChecker {
         if (first > newest) {
             return SequenceCheckResult.NEW;
         }
-        return last > newest
-                ? outOfOrder(batch, first, last, newest)
-                : checkOld(known, batch, new SequenceRange(first, base, last));
+        if (last > newest) {
+            return outOfOrder(batch, first, last, newest);
+        }
+        return skipped.gapWithin(known.getLast(), first, last)
+                .map(gap -> inGap(batch, gap, newest))
+                .orElseGet(() -> checkOld(known, batch, new SequenceRange(first, base, last)));
     }
 
     /**
@@ -98,12 +109,12 @@ final class NamedProducerSequenceChecker {
         boolean isOldest = true;
         long before = 0;
         for (ProducerStates.Entry entry : known) {
-            long end = lastOf(entry);
+            long end = entry.lastNamedSequence();
             if (incoming.last() <= end) {
                 if (!isOldest && incoming.first() <= before) {
-                    return outOfOrder(batch, incoming.first(), incoming.last(), lastOf(newest));
+                    return outOfOrder(batch, incoming.first(), incoming.last(), newest.lastNamedSequence());
                 }
-                return switch (matchIn(entry, incoming)) {
+                return switch (matchIn(entry, before, incoming)) {
                     case EXACT -> {
                         long lastOffset = entry.lastOffset() - (end - incoming.last());
                         yield new SequenceCheckResult.Duplicate(
@@ -111,9 +122,9 @@ final class NamedProducerSequenceChecker {
                     }
                     case SOMEWHERE -> offsetUnknown;
                     case NOT_THERE ->
-                        isOldest && incoming.last() < firstOf(entry)
+                        isOldest && incoming.last() < entry.firstNamedSequence()
                                 ? offsetUnknown
-                                : outOfOrder(batch, incoming.first(), incoming.last(), lastOf(newest));
+                                : outOfOrder(batch, incoming.first(), incoming.last(), newest.lastNamedSequence());
                 };
             }
             before = end;
@@ -129,21 +140,29 @@ final class NamedProducerSequenceChecker {
         NOT_THERE
     }
 
-    private static Match matchIn(ProducerStates.Entry entry, SequenceRange incoming) {
-        long first = firstOf(entry);
-        long base = lastOf(entry) - entry.lastOffsetDelta();
-        if (first == ProducerStates.Entry.FIRST_UNKNOWN) {
-            // The last records of both are the same ones, as many as the shorter has.
-            boolean endsAlike = incoming.last() == lastOf(entry) && incoming.base() >= base;
-            return endsAlike ? Match.EXACT : Match.SOMEWHERE;
-        }
-        if (incoming.first() < first) {
+    /** {@code before} is the last sequence of the cached batch before the entry, or 0. */
+    private static Match matchIn(ProducerStates.Entry entry, long before, SequenceRange incoming) {
+        long base = entry.lastNamedSequence() - entry.lastOffsetDelta();
+        // A batch that leaves no room for a gap has none.
+        long first = base == before + 1 ? base : entry.firstNamedSequence();
+        boolean isFirstKnown = first != ProducerStates.Entry.FIRST_UNKNOWN;
+        boolean endsAlike = incoming.last() == entry.lastNamedSequence();
+        if (isFirstKnown && (incoming.first() < first || (endsAlike && incoming.base() < base))) {
             return Match.NOT_THERE;
         }
-        if (incoming.last() == lastOf(entry)) {
-            return incoming.base() >= base ? Match.EXACT : Match.NOT_THERE;
+        if (first == base) {
+            return incoming.isWithoutGaps() ? Match.EXACT : Match.SOMEWHERE;
         }
-        return first == base && incoming.isWithoutGaps() ? Match.EXACT : Match.SOMEWHERE;
+        // Any other part of a batch with gaps may hold a record that the batch has skipped.
+        boolean isWholeBatch = incoming.base() == base && (!isFirstKnown || incoming.first() == first);
+        return endsAlike && (isWholeBatch || incoming.first() == incoming.last()) ? Match.EXACT : Match.SOMEWHERE;
+    }
+
+    private static SequenceCheckResult inGap(BatchHeader batch, SkippedSequences.Gap gap, long newest) {
+        return ProducerStates.refused(
+                ErrorCode.OUT_OF_ORDER_SEQUENCE,
+                batch,
+                "it has skipped " + gap + " in this partition; new records need sequences above " + newest);
     }
 
     private static SequenceCheckResult outOfOrder(BatchHeader batch, long first, long last, long newest) {
@@ -152,17 +171,5 @@ final class NamedProducerSequenceChecker {
                 batch,
                 "sequences " + first + " to " + last + " are not all new, and do not repeat an earlier batch;"
                         + " new records need sequences above " + newest);
-    }
-
-    /**
-     * The sequence of an entry's first record, {@link ProducerStates.Entry#FIRST_UNKNOWN} where the log does not tell
-     * it.
-     */
-    private static long firstOf(ProducerStates.Entry entry) {
-        return entry.lastOffsetDelta() == 0 ? lastOf(entry) : entry.namedFirst();
-    }
-
-    private static long lastOf(ProducerStates.Entry entry) {
-        return NamedProducerId.sequence(entry.epoch(), entry.lastSequence());
     }
 }

@@ -108,6 +108,15 @@ public final class ProducerStates {
             return distance(firstSequence, lastSequence);
         }
 
+        /** The sequence of a named producer's first record, or {@link #FIRST_UNKNOWN}. */
+        long firstNamedSequence() {
+            return lastOffsetDelta() == 0 ? lastNamedSequence() : namedFirst;
+        }
+
+        long lastNamedSequence() {
+            return NamedProducerId.sequence(epoch, lastSequence);
+        }
+
         public long firstOffset() {
             return lastOffset - lastOffsetDelta();
         }
@@ -123,6 +132,7 @@ public final class ProducerStates {
     private final ProducerExpiryQueue namedExpiry = new ProducerExpiryQueue();
     private int peakCount;
 
+    private final SkippedSequenceTracker skipped = new SkippedSequenceTracker();
     private final UnstableTransactions unstable = new UnstableTransactions();
     private boolean hasTransactions;
 
@@ -157,7 +167,7 @@ public final class ProducerStates {
             // apart, or before the client authenticated.
             CachedProducerState named = known == null && sent.idOfName() != 0 ? producers.get(sent.idOfName()) : known;
             return NamedProducerSequenceChecker.check(
-                    named == null || named.batches.isEmpty() ? null : named.batches, batch, sent);
+                    named == null || named.batches.isEmpty() ? null : named.batches, skipped, batch, sent);
         }
         if (known == null) {
             return checkFirst(batch, sent);
@@ -225,10 +235,12 @@ public final class ProducerStates {
 
     /** Records a batch that is in the log at its final offset; the leader has checked it. Not for markers. */
     public void appended(BatchHeader batch, long nowMs) {
+        skipped.seen(batch);
         if (!batch.hasProducer() || batch.isControl()) {
             return;
         }
         CachedProducerState producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
+        Entry previous = producer.batches.peekLast();
         producer.add(new Entry(
                 batch.producerId(),
                 batch.producerEpoch(),
@@ -236,10 +248,20 @@ public final class ProducerStates {
                 batch.lastSequence(),
                 batch.lastOffset(),
                 nowMs));
+        if (batch.lastOffsetDelta() == 0) {
+            noteGap(producer, previous);
+        }
         if (batch.isTransactional() && !producer.isOpen()) {
             open(producer, batch.baseOffset(), nowMs);
         }
         queueIfNew(producer);
+    }
+
+    /** Records the gap before the producer's newest batch, once the first sequence of that batch is known. */
+    private void noteGap(CachedProducerState producer, Entry previous) {
+        if (previous != null && producer.hasLastingName()) {
+            skipped.appended(previous, producer.batches.getLast());
+        }
     }
 
     /**
@@ -247,8 +269,9 @@ public final class ProducerStates {
      * it aborts, if the log has seen a batch of it.
      */
     public Optional<AbortedTransaction> controlAppended(ByteBuffer batches, int position, long nowMs) {
-        return TransactionMarker.read(batches, position)
-                .flatMap(marker -> ended(marker, BatchHeader.read(batches, position), nowMs));
+        BatchHeader batch = BatchHeader.read(batches, position);
+        skipped.seen(batch);
+        return TransactionMarker.read(batches, position).flatMap(marker -> ended(marker, batch, nowMs));
     }
 
     private Optional<AbortedTransaction> ended(TransactionMarker marker, BatchHeader batch, long nowMs) {
@@ -308,8 +331,10 @@ public final class ProducerStates {
         if (batch.isControl() || !NamedProducerId.isNamed(batch.producerId())) {
             return;
         }
-        Deque<Entry> known = producers.get(batch.producerId()).batches;
+        CachedProducerState producer = producers.get(batch.producerId());
+        Deque<Entry> known = producer.batches;
         Entry last = known.removeLast();
+        Entry previous = known.peekLast();
         long first = sent.first() == 0
                 ? NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence())
                 : sent.first();
@@ -323,6 +348,9 @@ public final class ProducerStates {
                 first,
                 NONE,
                 NONE));
+        if (batch.lastOffsetDelta() > 0) {
+            noteGap(producer, previous);
+        }
     }
 
     /** Restores an entry of a snapshot; those of one producer come in the order of their offsets. */
@@ -379,7 +407,7 @@ public final class ProducerStates {
     public void expireNow(long producerId) {
         CachedProducerState producer = producers.get(producerId);
         if (producer != null && !producer.isOpen()) {
-            producers.remove(producerId);
+            remove(producer);
             producer.queue.remove(producer);
         }
     }
@@ -411,12 +439,28 @@ public final class ProducerStates {
 
     private void expire(ProducerExpiryQueue queue, long beforeMs, int keptCount) {
         peakCount = Math.max(peakCount, count());
-        queue.expire(beforeMs, keptCount, producer -> producers.remove(producer.id), this::queue);
+        queue.expire(beforeMs, keptCount, this::remove, this::queue);
         if (count() < peakCount / SHRINK_FACTOR) {
             peakCount = count();
             producers = new HashMap<>(producers);
+            skipped.trimToSize();
             List.of(plainExpiry, transactionalExpiry, namedExpiry).forEach(ProducerExpiryQueue::trimToSize);
         }
+    }
+
+    private void remove(CachedProducerState producer) {
+        producers.remove(producer.id);
+        skipped.forget(producer.id);
+    }
+
+    /** Returns the number of named producers whose skipped sequences are remembered. */
+    public int gapListCount() {
+        return skipped.count();
+    }
+
+    /** Frees the memory of the skipped sequences. A late record may then count as a duplicate without an offset. */
+    public void forgetGaps() {
+        skipped.clear();
     }
 
     /** The last batch of a producer; empty where none is known. */

@@ -11,6 +11,8 @@ import io.lograft.record.NamedProducerId;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.SentSequences;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class NamedProducerSequenceCheckerTest {
     private static final long ID = NamedProducerId.of("loader");
@@ -93,8 +95,84 @@ final class NamedProducerSequenceCheckerTest {
     void whatWasSkippedIsNoDuplicate() {
         append(70, 3, 10);
         append(80, 3, 13);
-        assertRefused(check(75, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
+        assertRefused(check(75, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped sequences 73 to 79");
         assertRefused(check(72, 9), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 82");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6, 50})
+    void aLateRowIsRefusedHoweverManyBatchesFollow(int laterCount) {
+        long offset = 0;
+        for (int row = 1; row <= 5 + laterCount; row++) {
+            if (row != 5) {
+                append(row, 1, offset++);
+            }
+        }
+
+        assertRefused(check(5, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above " + (5 + laterCount));
+        assertThat(check(4, 1)).isInstanceOf(SequenceCheckResult.Duplicate.class);
+        assertThat(check(6, 1)).isInstanceOf(SequenceCheckResult.Duplicate.class);
+        // The client splits a batch that is refused, and so finds the late row in it.
+        assertRefused(check(3, 4), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above");
+    }
+
+    @Test
+    void aLeaderKeepsTheGapsBetweenLargerBatches() {
+        append(1, 4, 0);
+        for (int i = 0; i < 50; i++) {
+            append(7 + 3 * i, 3, 4 + 3 * i);
+        }
+
+        assertRefused(check(5, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped sequences 5 to 6");
+        assertThat(check(1, 4)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 153));
+    }
+
+    @Test
+    void onlyTheNewestGapsAreKept() {
+        int lastOffset = SkippedSequences.GAPS_KEPT + 1;
+        for (int i = 0; i <= lastOffset; i++) {
+            append(1 + 2 * i, 1, i);
+        }
+
+        assertThat(check(2, 1)).isEqualTo(new SequenceCheckResult.Duplicate(-1, lastOffset));
+        assertRefused(check(4, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped sequence 4");
+    }
+
+    @Test
+    void aLateRowDoesNotGetTheOffsetOfAnotherRowInABatchWithGaps() {
+        // 3, 4 and 6
+        append(4, 3, 10, new SentSequences(3, 0));
+
+        assertThat(check(5, 2)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 12));
+        assertThat(check(6, 1)).isEqualTo(new SequenceCheckResult.Duplicate(12, 12));
+    }
+
+    @Test
+    void anotherReplicaKnowsThatABatchWithoutRoomForGapsHasNone() {
+        states.appended(batch(1, 3, 0), 1_000);
+        states.appended(batch(4, 4, 3), 1_000);
+
+        assertThat(check(2, 2)).isEqualTo(new SequenceCheckResult.Duplicate(1, 2));
+        assertThat(check(6, 2)).isEqualTo(new SequenceCheckResult.Duplicate(5, 6));
+    }
+
+    @Test
+    void aUserContinuesWithTheGapsOfTheNameAloneUntilItHasItsOwnState() {
+        append(1, 1, 0);
+        for (int i = 1; i <= 10; i++) {
+            append(2 + i, 1, i);
+        }
+        SentSequences sent = SentSequences.NONE.sentAs(ID);
+        assertRefused(states.check(ofUser("alice", 2, 0), sent), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped");
+
+        for (int i = 11; i <= 20; i++) {
+            states.appended(ofUser("alice", 2 + i, i), 1_000);
+        }
+
+        for (int written : new int[] {1, 3, 12, 13}) {
+            assertThat(states.check(ofUser("alice", written, 0), sent))
+                    .isInstanceOf(SequenceCheckResult.Duplicate.class);
+        }
     }
 
     @Test
@@ -130,15 +208,16 @@ final class NamedProducerSequenceCheckerTest {
         append(30, 1, 15);
         assertThat(states.check(batch(19, 4, 0), new SentSequences(10, 5)))
                 .isEqualTo(new SequenceCheckResult.Duplicate(11, 14));
-        assertThat(check(21, 2)).isEqualTo(new SequenceCheckResult.Duplicate(13, 14));
+        assertThat(check(22, 1)).isEqualTo(new SequenceCheckResult.Duplicate(14, 14));
+        assertThat(check(21, 2)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
         assertThat(states.check(batch(19, 2, 0), new SentSequences(10, 0)))
                 .isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
         assertThat(check(10, 1)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
-        assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
+        assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped sequences 6 to 9");
         assertRefused(
                 states.check(batch(29, 2, 0), new SentSequences(22, 21)),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE,
-                "sequences 22 to 30");
+                "skipped sequences 23 to 29");
     }
 
     @Test
@@ -150,7 +229,9 @@ final class NamedProducerSequenceCheckerTest {
                         .orElseThrow());
 
         assertThat(follower.check(batch(10, 1, 0))).isEqualTo(new SequenceCheckResult.Duplicate(-1, 14));
-        assertThat(follower.check(batch(21, 2, 0))).isEqualTo(new SequenceCheckResult.Duplicate(13, 14));
+        assertThat(follower.check(batch(21, 2, 0))).isEqualTo(new SequenceCheckResult.Duplicate(-1, 14));
+        assertThat(follower.check(batch(19, 4, 0), new SentSequences(10, 5)))
+                .isEqualTo(new SequenceCheckResult.Duplicate(11, 14));
         assertThat(follower.check(batch(23, 2, 0), new SentSequences(22, 21)))
                 .isInstanceOf(SequenceCheckResult.Refused.class);
         assertThat(follower.check(batch(30, 2, 0), new SentSequences(25, 22)))
