@@ -117,6 +117,25 @@ public final class ConsumerRecord {
         return record.headers();
     }
 
+    /**
+     * Returns the value of the last header with this name. It is null if there is no such header, or if that has no
+     * value. {@link #headers} tells these cases apart.
+     */
+    public byte[] header(String name) {
+        List<RecordHeader> headers = record.headers();
+        for (int i = headers.size() - 1; i >= 0; i--) {
+            if (headers.get(i).key().equals(name)) {
+                return headers.get(i).value();
+            }
+        }
+        return null;
+    }
+
+    /** Returns the value of the last header with this name as UTF-8 text, or null; see {@link #header}. */
+    public String headerText(String name) {
+        return text(header(name));
+    }
+
     /** For example {@code orders-3@42}. */
     @Override
     public String toString() {

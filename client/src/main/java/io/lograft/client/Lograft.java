@@ -138,6 +138,11 @@ public final class Lograft implements AutoCloseable {
         return new TypedProducer<>(producer(producerOptions), keys, values);
     }
 
+    /** Creates a {@linkplain NamedProducer named producer} with the default options. */
+    public NamedProducer namedProducer(String name) {
+        return namedProducer(name, ProducerOptions.defaults());
+    }
+
     /**
      * Creates a producer whose records are deduplicated by its name and their sequences, even if another process sends
      * them again.

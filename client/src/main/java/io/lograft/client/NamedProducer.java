@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * even in another process, send everything again from your last saved sequence, and the cluster drops the duplicates.
  *
  * <pre>{@code
- * try (NamedProducer producer = cluster.namedProducer("import-7", ProducerOptions.defaults())) {
+ * try (NamedProducer producer = cluster.namedProducer("import-7")) {
  *     for (long line = firstUnconfirmed; line <= lines.size(); line++) {
  *         producer.send(ProducerRecord.of("orders", key(line), value(line)), line);
  *     }

@@ -14,6 +14,8 @@ import java.util.Objects;
  * <pre>{@code
  * producer.send(ProducerRecord.of("orders", "customer-7", "{\"total\": 12}"));
  * producer.send(ProducerRecord.of("orders", key, value).withPartition(3).withHeader("source", bytes));
+ * producer.send(ProducerRecord.of("photos", jpeg).withTextKey("customer-7").withTextHeader("source", "web"));
+ * producer.send(ProducerRecord.of("copy", read.key(), read.value()).withHeaders(read.headers()));
  * }</pre>
  *
  * <p>Immutable; the arrays are not copied until the record is sent, and must not change until then.
@@ -103,6 +105,11 @@ public final class ProducerRecord {
         return of(topic, utf8(key), utf8(value));
     }
 
+    /** Returns a copy with this key in UTF-8, or without a key for null. Use it for a text key with a binary value. */
+    public ProducerRecord withTextKey(String text) {
+        return new ProducerRecord(topic, partition, utf8(text), value, headers, timestampMs, deliverAtMs);
+    }
+
     /** Returns a copy for this partition. Throws IllegalArgumentException if the number is negative. */
     public ProducerRecord withPartition(int number) {
         if (number < 0) {
@@ -124,8 +131,18 @@ public final class ProducerRecord {
 
     /** Returns a copy with this header added. Its value may be null. */
     public ProducerRecord withHeader(String name, byte[] headerValue) {
+        return withHeaders(List.of(new RecordHeader(name, headerValue)));
+    }
+
+    /** Returns a copy with this header added, whose value is the text in UTF-8. The text may be null. */
+    public ProducerRecord withTextHeader(String name, String text) {
+        return withHeader(name, utf8(text));
+    }
+
+    /** Returns a copy with these headers added in their order, such as the {@link ConsumerRecord#headers}. */
+    public ProducerRecord withHeaders(List<RecordHeader> added) {
         List<RecordHeader> more = new ArrayList<>(headers);
-        more.add(new RecordHeader(name, headerValue));
+        more.addAll(added);
         return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs, deliverAtMs);
     }
 

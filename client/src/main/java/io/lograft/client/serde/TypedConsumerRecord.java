@@ -48,4 +48,14 @@ public record TypedConsumerRecord<K, V>(K key, V value, ConsumerRecord record) {
     public List<RecordHeader> headers() {
         return record.headers();
     }
+
+    /** Returns the value of the last header with this name, or null; see {@link ConsumerRecord#header}. */
+    public byte[] header(String name) {
+        return record.header(name);
+    }
+
+    /** Returns the value of the last header with this name as UTF-8 text, or null. */
+    public String headerText(String name) {
+        return record.headerText(name);
+    }
 }

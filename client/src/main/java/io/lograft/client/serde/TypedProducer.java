@@ -4,7 +4,6 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.SendCallback;
-import io.lograft.record.RecordHeader;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -62,10 +61,7 @@ public final class TypedProducer<K, V> implements AutoCloseable {
         if (record.timestampMs() != ProducerRecord.NOW) {
             plain = plain.withTimestamp(record.timestampMs());
         }
-        for (RecordHeader header : record.headers()) {
-            plain = plain.withHeader(header.key(), header.value());
-        }
-        return plain;
+        return record.headers().isEmpty() ? plain : plain.withHeaders(record.headers());
     }
 
     private static <T> byte[] bytes(Serializer<? super T> serializer, String topic, T object, String part) {

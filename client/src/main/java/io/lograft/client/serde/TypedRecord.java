@@ -2,6 +2,7 @@ package io.lograft.client.serde;
 
 import io.lograft.client.ProducerRecord;
 import io.lograft.record.RecordHeader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,8 +54,18 @@ public record TypedRecord<K, V>(
 
     /** Returns a copy with this header added. Its value may be null. */
     public TypedRecord<K, V> withHeader(String name, byte[] headerValue) {
+        return withHeaders(List.of(new RecordHeader(name, headerValue)));
+    }
+
+    /** Returns a copy with this header added, whose value is the text in UTF-8. The text may be null. */
+    public TypedRecord<K, V> withTextHeader(String name, String text) {
+        return withHeader(name, text == null ? null : text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a copy with these headers added in their order, such as the {@link TypedConsumerRecord#headers}. */
+    public TypedRecord<K, V> withHeaders(List<RecordHeader> added) {
         List<RecordHeader> more = new ArrayList<>(headers);
-        more.add(new RecordHeader(name, headerValue));
+        more.addAll(added);
         return new TypedRecord<>(topic, partition, key, value, more, timestampMs);
     }
 }

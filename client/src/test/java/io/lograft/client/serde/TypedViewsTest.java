@@ -77,6 +77,47 @@ class TypedViewsTest {
     }
 
     @Test
+    void headersAreWrittenAsTextReadByNameAndPassedOn() {
+        byte[] seven = Serdes.longs().serialize(TOPIC, 7L);
+        cluster.producer()
+                .send(ProducerRecord.of(TOPIC, seven)
+                        .withPartition(0)
+                        .withTextHeader("city", "Bern")
+                        .withTextHeader("city", "Zürich")
+                        .withTextHeader("empty", null)
+                        .withTextKey("clé"))
+                .join();
+        TypedConsumerRecord<String, Long> read = first(FIRST);
+        assertThat(read.key()).isEqualTo("clé");
+        assertThat(read.value()).isEqualTo(7);
+        assertThat(read.headerText("city")).isEqualTo("Zürich");
+        assertThat(read.header("city")).isEqualTo("Zürich".getBytes(UTF_8));
+        assertThat(read.header("empty")).isNull();
+        assertThat(read.headerText("missing")).isNull();
+
+        cluster.producer(Serdes.string(), Serdes.longs())
+                .send(TypedRecord.of(TOPIC, "copy", 8L)
+                        .withPartition(1)
+                        .withTextHeader("stage", "één")
+                        .withHeaders(read.headers()))
+                .join();
+
+        TypedConsumerRecord<String, Long> copy = first(SECOND);
+        assertThat(copy.headerText("stage")).isEqualTo("één");
+        assertThat(copy.headers().subList(1, 4)).isEqualTo(read.headers());
+    }
+
+    private TypedConsumerRecord<String, Long> first(TopicPartition partition) {
+        try (TypedConsumer<String, Long> consumer = reader(null, partition)) {
+            List<TypedConsumerRecord<String, Long>> read = List.of();
+            while (read.isEmpty()) {
+                read = consumer.poll(Duration.ofMillis(50));
+            }
+            return read.get(0);
+        }
+    }
+
+    @Test
     void objectsMakeTheRoundTripAndNullsStayNull() {
         TypedProducer<String, Long> producer = cluster.producer(Serdes.string(), Serdes.longs());
         List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
