@@ -31,8 +31,21 @@ import java.util.concurrent.CompletableFuture;
  * <p>If a record fails, all later records of its partition fail too, or of its topic if that was not found. Close the
  * producer, and resend with a new one from the lowest failed sequence. Later records continue only after an error in
  * the record itself: {@code RECORD_TOO_LARGE}, {@code INVALID_REQUEST}, {@code INVALID_TIMESTAMP} if you set the
- * timestamp, and {@code OUT_OF_ORDER_SEQUENCE} for a sequence that was skipped earlier. Its sequence is then used up.
- * To write that record, give it a sequence above all others.
+ * timestamp, and {@code OUT_OF_ORDER_SEQUENCE} for a sequence that is known to be skipped. Its sequence is then
+ * used up. To write that record, give it a sequence above all others.
+ *
+ * <p>A record whose sequence is not above the partition's last one is never written. It gets one of three answers:
+ *
+ * <ul>
+ *   <li>If it is known to be written, it succeeds as a {@linkplain RecordMetadata#isDuplicate duplicate} with its offset.
+ *   <li>If it is known to be skipped, it fails with {@code OUT_OF_ORDER_SEQUENCE}. A partition's leader remembers the
+ *       last 32 gaps between batches. It may forget them at a restart, at a change of leader, or if memory is short.
+ *   <li>Otherwise it succeeds as a duplicate that is {@linkplain RecordMetadata#isUnverified unverified}. That is the
+ *       usual answer below the partition's last five batches, and within a batch that has gaps.
+ * </ul>
+ *
+ * <p>So do not use sequences that can appear out of order, such as the ids that a database gives to the rows of
+ * concurrent transactions. Number the records in the order in which you first send them.
  *
  * <p>After a restart, continue after the sequence up to which all records were acknowledged. For a topic with one
  * partition, {@link Lograft#lastSequences} returns it.

@@ -31,7 +31,10 @@ public final class RecordMetadata {
         return ack.partition().partition();
     }
 
-    /** Offset of the record; -1 with acks NONE, and for a retry so late that the leader no longer knows its offset. */
+    /**
+     * Offset of the record. It is -1 with acks NONE, for a retry so late that the leader no longer knows its offset, and
+     * if the record {@linkplain #isUnverified is unverified}.
+     */
     public long offset() {
         return ack.baseOffset() < 0 ? -1 : ack.baseOffset() + index;
     }
@@ -41,9 +44,22 @@ public final class RecordMetadata {
         return ack.logAppendTimeMs() >= 0 ? ack.logAppendTimeMs() : timestampMs;
     }
 
-    /** Returns true if the cluster already had the record, as detected by its producer's sequence. */
+    /**
+     * Returns true if the record was not written now, because its producer had already passed its sequence. The cluster
+     * has the record from an earlier attempt, unless {@link #isUnverified} leaves that open.
+     */
     public boolean isDuplicate() {
         return ack.isDuplicate();
+    }
+
+    /**
+     * Returns true for a {@link NamedProducer}'s duplicate of which the partition cannot tell whether it was written or
+     * skipped. Its offset is -1. If you only resend what was sent before, it was written. If the record may be new,
+     * and has a lower sequence than others because it came late, do not take it for written.
+     */
+    public boolean isUnverified() {
+        // An unnamed producer skips no sequences, and its duplicates either have offsets or are not marked.
+        return ack.isDuplicate() && ack.baseOffset() < 0;
     }
 
     /** Returns the epoch of the acknowledging leader, or -1 if it is unknown. */

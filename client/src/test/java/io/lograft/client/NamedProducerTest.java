@@ -53,6 +53,17 @@ class NamedProducerTest {
     }
 
     @Test
+    void aDuplicateWhoseOffsetThePartitionDoesNotKnowIsUnverified() {
+        fake.createTopic("t", 1);
+        try (NamedProducer producer = cluster.namedProducer("n")) {
+            assertThat(producer.send(record("t", 6), 6).join().isUnverified()).isFalse();
+        }
+        try (NamedProducer producer = cluster.namedProducer("n")) {
+            assertThat(producer.send(record("t", 5), 5).join().isUnverified()).isTrue();
+        }
+    }
+
+    @Test
     void behindARecordWhoseTopicWasMissingNothingOfTheTopicIsWritten() {
         fake.createTopic("other", 1);
         awaitTopic("other");

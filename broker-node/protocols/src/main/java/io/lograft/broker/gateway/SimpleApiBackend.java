@@ -23,9 +23,14 @@ interface SimpleApiBackend extends AutoCloseable {
      * Where a record was written.
      *
      * @param offset -1 where it is not known any more
-     * @param isDuplicate it was written before, by its producer's name and sequence
+     * @param isDuplicate it was not written now, because its producer had already passed its sequence
      */
-    record Written(int partition, long offset, long timestampMs, boolean isDuplicate) {}
+    record Written(int partition, long offset, long timestampMs, boolean isDuplicate) {
+        /** See {@link io.lograft.client.RecordMetadata#isUnverified}. */
+        boolean isUnverified() {
+            return isDuplicate && offset < 0;
+        }
+    }
 
     /**
      * The result of a read.

@@ -208,7 +208,8 @@ final class SimpleApiPublishSession<Q, R> extends SimpleApiStreamSession<Q, R> {
                         .setPartition(written.partition())
                         .setOffset(written.offset())
                         .setTimestampMs(written.timestampMs())
-                        .setDuplicate(written.isDuplicate()));
+                        .setDuplicate(written.isDuplicate())
+                        .setUnverified(written.isUnverified()));
             }
 
             @Override

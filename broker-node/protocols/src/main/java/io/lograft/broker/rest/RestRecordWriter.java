@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -144,11 +145,11 @@ record RestRecordWriter(String producer, long firstSequence) {
             throws IOException {
         if (!producer.isEmpty()) {
             json.writeNumberField("next_sequence", firstSequence + results.length);
-            json.writeNumberField(
-                    "duplicates",
-                    Stream.of(results)
-                            .filter(result -> result != null && result.getDuplicate())
-                            .count());
+            json.writeNumberField("duplicates", count(results, PublishResponse::getDuplicate));
+            long unverified = count(results, PublishResponse::getUnverified);
+            if (unverified > 0) {
+                json.writeNumberField("unverified", unverified);
+            }
         }
         if (records.skipsRefused()) {
             List<Failure> skipped = records.allRefusals();
@@ -161,6 +162,12 @@ record RestRecordWriter(String producer, long firstSequence) {
         if (warning.isPresent()) {
             json.writeStringField("warning", warning.get());
         }
+    }
+
+    private static long count(PublishResponse[] results, Predicate<PublishResponse> isCounted) {
+        return Stream.of(results)
+                .filter(result -> result != null && isCounted.test(result))
+                .count();
     }
 
     private static void write(JsonGenerator json, PublishResponse result, Optional<Failure> skipped)
@@ -177,6 +184,9 @@ record RestRecordWriter(String producer, long firstSequence) {
             json.writeNumberField("offset", result.getOffset());
             if (result.getDuplicate()) {
                 json.writeBooleanField("duplicate", true);
+            }
+            if (result.getUnverified()) {
+                json.writeBooleanField("unverified", true);
             }
         }
         json.writeEndObject();

@@ -53,6 +53,18 @@ final class SimpleApiPublishSessionTest {
     }
 
     @Test
+    void aDuplicateWithoutAnOffsetIsUnverified() throws InterruptedException {
+        session.onNext(request(7).build());
+        session.onNext(request(8).build());
+
+        writer.next().answer().written(new SimpleApiBackend.Written(0, -1, 0, true));
+        writer.next().answer().written(new SimpleApiBackend.Written(0, 10, 0, true));
+
+        assertThat(response().getUnverified()).isTrue();
+        assertThat(response().getUnverified()).isFalse();
+    }
+
+    @Test
     void answersComeInTheOrderOfTheRequests() throws InterruptedException {
         session.onNext(request(7).build());
         session.onNext(request(8).build());

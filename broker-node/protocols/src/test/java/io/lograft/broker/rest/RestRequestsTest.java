@@ -180,6 +180,17 @@ final class RestRequestsTest extends RestApiRig {
     }
 
     @Test
+    void aDuplicateThatIsTooOldToTellIsMarked() {
+        assertThat(ask("POST /topics/t/records?producer=p&sequence=7&key=old", "x")
+                        .body())
+                .startsWith(quoted("{'next_sequence':8,'duplicates':1,'unverified':1,"))
+                .contains(quoted("{'partition':0,'offset':-1,'duplicate':true,'unverified':true}"));
+        assertThat(ask("POST /topics/t/records?producer=p&sequence=7&key=again", "x")
+                        .body())
+                .doesNotContain("unverified");
+    }
+
+    @Test
     void sequencesContinueAcrossTheMessagesOfALargeRequest() {
         WebResponse response =
                 ask("POST /topics/t/records?split=lines&producer=p&sequence=7&key=again", "x\n".repeat(2_500));

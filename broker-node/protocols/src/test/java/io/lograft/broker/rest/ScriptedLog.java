@@ -103,6 +103,10 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
                     .setFailure(ErrorCodes.failure(new Failure(ErrorCode.INVALID_TIMESTAMP, "planted")));
             return;
         }
+        if (key.equals("old")) {
+            response.addResultsBuilder().setOffset(-1).setDuplicate(true).setUnverified(true);
+            return;
+        }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));
         LogRecord.Builder record = LogRecord.newBuilder()
                 .setTopic(request.getTopic())
