@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.client.Lograft;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,11 @@ public final class GracefulExit implements AutoCloseable {
 
     private final CountDownLatch isOver = new CountDownLatch(1);
     private Thread hook;
+
+    /** Turns off the SDK's wait for pending records at the exit, because each command decides how long it waits. */
+    public static void replaceWaitOfSdk() {
+        System.setProperty(Lograft.EXIT_TIMEOUT_PROPERTY, "0");
+    }
 
     /**
      * Sets the reaction to a signal.

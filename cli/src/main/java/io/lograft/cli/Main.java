@@ -170,6 +170,7 @@ public final class Main implements Callable<Integer> {
     /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
     public static void runAndExit(String[] args, IcebergJobRunner tables) {
         ProcessLocale.useEnglish();
+        GracefulExit.replaceWaitOfSdk();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         KafkaOptsVariable.applyToCommand(System.getenv());
         int status;

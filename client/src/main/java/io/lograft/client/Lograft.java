@@ -37,10 +37,18 @@ import java.util.stream.Stream;
  * address. {@link #close} flushes and closes the producers, then closes the consumers and the connections.
  */
 public final class Lograft implements AutoCloseable {
+    /**
+     * The system property that sets how many milliseconds an exiting JVM waits for the pending records of producers
+     * that are still open. The default is 10,000. A warning counts the records that are left, on standard error if there
+     * is no logger. 0 turns off both the wait and the warning. Open transactions are not waited for.
+     */
+    public static final String EXIT_TIMEOUT_PROPERTY = "lograft.exit.timeout.ms";
+
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
 
     private final LograftOptions options;
     private final Session session;
+    private final boolean flushesAtExit;
     private final ConcurrentLinkedQueue<Producer> producers = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<NamedProducer> namedProducers = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Consumer> consumers = new ConcurrentLinkedQueue<>();
@@ -50,16 +58,18 @@ public final class Lograft implements AutoCloseable {
     private final Admin admin;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private Lograft(LograftOptions options, Credentials credentials) {
+    private Lograft(LograftOptions options, Credentials credentials, boolean flushesAtExit) {
         this(
                 options,
                 new Session(
                         ServerAddress.parseList(options.bootstrap()),
                         options.connectTimeout().toMillis(),
-                        credentials.forChannels()));
+                        credentials.forChannels()),
+                flushesAtExit);
     }
 
-    private Lograft(LograftOptions options, Session session) {
+    private Lograft(LograftOptions options, Session session, boolean flushesAtExit) {
+        this.flushesAtExit = flushesAtExit;
         this.options = options;
         this.session = session;
         this.admin = new Admin(session, options.requestTimeout());
@@ -80,15 +90,16 @@ public final class Lograft implements AutoCloseable {
 
     /** Connects with these options and credentials. The other overloads use {@link Credentials#fromEnvironment}. */
     public static Lograft connect(LograftOptions options, Credentials credentials) {
-        return new Lograft(options, credentials);
+        return new Lograft(options, credentials, true);
     }
 
     /**
      * Connects a client that runs in the brokers' own network, as a broker's own clients do. It ignores {@code
-     * advertised.external.addresses}, even if its bootstrap address is spelled like one of them.
+     * advertised.external.addresses}, even if its bootstrap address is spelled like one of them. The JVM's exit does
+     * not wait for its pending records.
      */
     public static Lograft connectInside(LograftOptions options, Credentials credentials) {
-        Lograft client = new Lograft(options, credentials);
+        Lograft client = new Lograft(options, credentials, false);
         client.session.connections().ignoreExternalAddresses();
         return client;
     }
@@ -101,7 +112,8 @@ public final class Lograft implements AutoCloseable {
         checkOpen();
         return new Lograft(
                 options,
-                new Session(session, Credentials.none().withHeader(name, value).forChannels()));
+                new Session(session, Credentials.none().withHeader(name, value).forChannels()),
+                flushesAtExit);
     }
 
     /**
@@ -124,6 +136,7 @@ public final class Lograft implements AutoCloseable {
         Producer producer = new Producer(session, producerOptions);
         producers.removeIf(Producer::hasEnded);
         producers.add(producer);
+        flushAtExit(producer);
         return producer;
     }
 
@@ -152,6 +165,7 @@ public final class Lograft implements AutoCloseable {
         NamedProducer producer = new NamedProducer(session, name, producerOptions);
         namedProducers.removeIf(NamedProducer::hasEnded);
         namedProducers.add(producer);
+        flushAtExit(producer.producer());
         return producer;
     }
 
@@ -315,6 +329,12 @@ public final class Lograft implements AutoCloseable {
                 .filter(consumer -> !consumer.isClosed() && consumer.groupName().equals(group))
                 .mapToLong(Consumer::observedLag)
                 .sum();
+    }
+
+    private void flushAtExit(Producer producer) {
+        if (flushesAtExit) {
+            ProducerExitFlusher.register(producer);
+        }
     }
 
     private void checkOpen() {

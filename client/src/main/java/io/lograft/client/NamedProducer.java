@@ -136,6 +136,10 @@ public final class NamedProducer implements AutoCloseable {
         producer.close(timeout);
     }
 
+    Producer producer() {
+        return producer;
+    }
+
     boolean hasEnded() {
         return producer.hasEnded();
     }

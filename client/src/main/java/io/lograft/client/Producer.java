@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. {@link #send} may block while {@link ProducerOptions#bufferBytes} are unacknowledged, or for the
  * metadata of a new topic. Callbacks, and stages that depend on a future of {@code send}, run on the client's network
  * thread and must not block. {@link #close} sends the pending records, as does closing the {@link Lograft} that created
- * the producer.
+ * the producer. If the JVM exits before that, it waits for them only briefly; see {@link Lograft#EXIT_TIMEOUT_PROPERTY}.
  */
 public final class Producer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
@@ -227,6 +227,12 @@ public final class Producer implements AutoCloseable {
     /** Returns true once closing has finished. Until then the connection must stay open. */
     boolean hasEnded() {
         return runtime.hasEnded();
+    }
+
+    /** With acks NONE, a record counts as acknowledged before it has left the process. */
+    boolean mayHavePendingRecords() {
+        Stats stats = stats();
+        return options.acks() == Acks.NONE ? stats.sent() > 0 : stats.waiting() > 0;
     }
 
     ProducerRuntime runtime() {

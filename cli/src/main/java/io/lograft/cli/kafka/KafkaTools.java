@@ -6,6 +6,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.EscapingPrintStream;
 import io.lograft.cli.FileErrorMessages;
+import io.lograft.cli.GracefulExit;
 import io.lograft.cli.KafkaOptsVariable;
 import io.lograft.cli.KafkaToolOutputFormat;
 import io.lograft.cli.Main;
@@ -104,6 +105,7 @@ public final class KafkaTools {
     /** The first argument is the name of the tool, as {@code kafka-topics.sh}. */
     public static void main(String[] args) {
         ProcessLocale.useEnglish();
+        GracefulExit.replaceWaitOfSdk();
         System.setProperty(LoggingSetup.KAFKA_TOOL_PROPERTY, "true");
         KafkaOptsVariable.applyToCommand(System.getenv());
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);

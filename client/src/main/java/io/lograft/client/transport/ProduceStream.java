@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A producer's gRPC stream to one broker. {@link #flush} sends the added batches, several per message, as far as flow
@@ -37,12 +38,12 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private final Channel channel;
     private final ArrayDeque<ProduceBatch> outbox = new ArrayDeque<>();
     private final Map<Long, Sent> sent = new HashMap<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Null until the route is known. */
     private ClientCall<ProduceRequest, ProduceResponse> call;
 
     private long correlationId;
     private boolean isFinishing;
-    private boolean isClosed;
 
     /** A batch in flight. */
     record Sent(ProducerPartitionWriter lane, ProducerBatch batch, long senderCorrelationId) {}
@@ -55,6 +56,11 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     int broker() {
         return broker;
+    }
+
+    /** Completes when the stream has ended, for whatever reason. */
+    CompletableFuture<Void> closed() {
+        return closed;
     }
 
     void open(ClientLoop loop) {
@@ -71,7 +77,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     }
 
     private void onProbed(ClientLoop loop, int attempt, Failure failure) {
-        if (isClosed) {
+        if (closed.isDone()) {
             return;
         }
         if (failure != null && failure.code().isRetriable() && attempt < PROBES_MAX) {
@@ -119,7 +125,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
         if (call == null) {
             return;
         }
-        while (!isClosed && !outbox.isEmpty() && call.isReady()) {
+        while (!closed.isDone() && !outbox.isEmpty() && call.isReady()) {
             ProduceRequest.Builder request = ProduceRequest.newBuilder();
             int bytes = 0;
             while (!outbox.isEmpty() && (bytes == 0 || bytes + sizeOf(outbox.peek()) <= MESSAGE_BYTES_TARGET)) {
@@ -129,7 +135,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
             }
             call.sendMessage(request.build());
         }
-        if (isFinishing && !isClosed && outbox.isEmpty()) {
+        if (isFinishing && !closed.isDone() && outbox.isEmpty()) {
             isFinishing = false;
             call.halfClose();
         }
@@ -144,7 +150,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     void cancel(String why) {
         if (call != null) {
             call.cancel(why, null);
-        } else if (!isClosed) {
+        } else if (!closed.isDone()) {
             onClose(Status.CANCELLED.withDescription(why), new io.grpc.Metadata());
         }
     }
@@ -177,7 +183,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     @Override
     public void onClose(Status status, io.grpc.Metadata trailers) {
-        isClosed = true;
+        closed.complete(null);
         Failure failure = ClientRpcSender.failure(status.asRuntimeException(trailers));
         if (!outbox.isEmpty()) {
             runtime.warnIfUnacknowledged(failure);

@@ -59,6 +59,9 @@ public final class ProducerRuntime {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
+    /** With acks=none, the streams that take no more batches, and whose end shows that the broker has them all. */
+    private final Set<ProduceStream> finishing = new LinkedHashSet<>();
+
     private final List<ProducerPartitionWriter> writers = new ArrayList<>();
 
     /** The partitions that have opened a batch since the last linger ended. All are sent when the next one ends. */
@@ -285,6 +288,33 @@ public final class ProducerRuntime {
     }
 
     /**
+     * Flushes, and with acks NONE also waits until the brokers have received the batches. For that it ends the present
+     * streams. The producer stays open, and later records open new streams.
+     */
+    public CompletableFuture<Void> drain() {
+        if (settings.sender().expectsAcks()) {
+            return flush();
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        flush().thenRun(() -> loop.execute(() -> finishStreams().thenRun(() -> done.complete(null))));
+        return loop.orAtEnd(done, null);
+    }
+
+    private CompletableFuture<Void> finishStreams() {
+        List<ProduceStream> open = List.copyOf(streams.values());
+        streams.clear();
+        finishing.addAll(open);
+        open.forEach(ProduceStream::finish);
+        return CompletableFuture.allOf(
+                finishing.stream().map(ProduceStream::closed).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Runs the action once the producer has finished closing, or its connection is closed. */
+    public void whenEnded(Runnable action) {
+        loop.orAtEnd(ended.copy(), null).thenRun(action);
+    }
+
+    /**
      * Fails the unacknowledged records, and ends the streams. With acks NONE, only a stream's end shows that the broker
      * has the batches, so this waits for it. The timeout is clamped to between 2 and 30 s.
      */
@@ -326,16 +356,22 @@ public final class ProducerRuntime {
         identities.close();
         List.copyOf(writers).forEach(this::abort);
         completeFlushes();
-        if (settings.sender().expectsAcks() || streams.isEmpty()) {
+        if (settings.sender().expectsAcks() || !hasStreams()) {
             end();
         } else {
-            List.copyOf(streams.values()).forEach(ProduceStream::finish);
+            finishStreams();
             loop.schedule(this::end, finishMs);
         }
     }
 
+    private boolean hasStreams() {
+        return !streams.isEmpty() || !finishing.isEmpty();
+    }
+
     private void end() {
-        List.copyOf(streams.values()).forEach(stream -> stream.cancel("the producer is closed"));
+        List<ProduceStream> all = new ArrayList<>(streams.values());
+        all.addAll(finishing);
+        all.forEach(stream -> stream.cancel("the producer is closed"));
         ended.complete(null);
     }
 
@@ -413,8 +449,9 @@ public final class ProducerRuntime {
 
     private void onStreamClosed(ProduceStream stream, Failure failure) {
         streams.remove(stream.broker(), stream);
+        finishing.remove(stream);
         stepAll(new PartitionSenderEvent.StreamBroken(stream.broker(), failure));
-        if (closedBy != null && streams.isEmpty()) {
+        if (closedBy != null && !hasStreams()) {
             ended.complete(null);
         }
     }
