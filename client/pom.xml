@@ -16,6 +16,8 @@
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
+    <!-- grpc-netty brings it at run time. GrpcCoreProviders names two of its classes. -->
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier></dependency>

@@ -39,6 +39,10 @@ public final class ClientLoop implements AutoCloseable {
     /** The failure of calls that are pending when the client closes. */
     public static final Failure CLOSED = new Failure(ErrorCode.UNAVAILABLE, "the client is closed");
 
+    static {
+        GrpcCoreProviders.registerMissing();
+    }
+
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final ChannelFactory<Channel> sockets;
