@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Reads the CLI's input lines as raw bytes, so that no character decoding alters them. A line ends with LF, CR LF or
@@ -11,6 +12,9 @@ import java.util.function.BooleanSupplier;
  */
 public final class LineReader {
     public static final int LINE_BYTES_MAX = 8 << 20;
+
+    /** The advice for a line that has carriage returns in it. */
+    public static final String CONVERT_RETURNS = "if those are line endings, convert them: tr '\\r' '\\n'";
 
     private final InputStream in;
     private final BooleanSupplier isCutOff;
@@ -80,6 +84,10 @@ public final class LineReader {
         return Arrays.copyOfRange(buffer, start, to);
     }
 
+    private boolean hasReturn() {
+        return IntStream.range(start, end - 1).anyMatch(i -> buffer[i] == '\r');
+    }
+
     private void makeRoom() throws IOException {
         if (start > 0) {
             System.arraycopy(buffer, start, buffer, 0, end - start);
@@ -88,7 +96,8 @@ public final class LineReader {
         }
         if (end == buffer.length) {
             if (buffer.length >= LINE_BYTES_MAX) {
-                throw new IOException("line " + (count + 1) + " is longer than " + LINE_BYTES_MAX + " bytes");
+                throw new IOException("line " + (count + 1) + " is longer than " + LINE_BYTES_MAX + " bytes"
+                        + (hasReturn() ? "; it has carriage returns in it; " + CONVERT_RETURNS : ""));
             }
             buffer = Arrays.copyOf(buffer, 2 * buffer.length);
         }

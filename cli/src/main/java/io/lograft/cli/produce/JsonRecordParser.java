@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Parses the input lines of {@code produce --input json}, which have the format of {@code consume --output json}. A
+ * Parses the records of {@code produce --input json}, which have the format of {@code consume --output json}. A
  * null value must be explicit, because it is a tombstone. Not thread-safe.
  */
 final class JsonRecordParser {
@@ -41,13 +41,10 @@ final class JsonRecordParser {
         return ignored;
     }
 
-    /** Throws IllegalArgumentException, which names the cause, for a line that is no record. */
-    ProducerRecord record(byte[] line) {
-        try (JsonReader reader = new JsonReader(new StringReader(text(line)))) {
+    /** Throws IllegalArgumentException, which names the cause, for a JSON object that is no record. */
+    ProducerRecord record(byte[] object) {
+        try (JsonReader reader = new JsonReader(new StringReader(text(object)))) {
             Fields fields = new Fields(reader);
-            if (reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new IllegalArgumentException("there is extra text after the record");
-            }
             fields.checkValue("it");
             ProducerRecord record = ProducerRecord.of(topic, fields.key, fields.value);
             for (Fields header : fields.headers) {
@@ -163,6 +160,10 @@ final class JsonRecordParser {
             }
             reader.beginArray();
             while (reader.hasNext()) {
+                if (reader.peek() != JsonToken.BEGIN_OBJECT) {
+                    throw new IllegalArgumentException(
+                            "a header is not an object like {\"key\":\"a\",\"value\":\"1\"}");
+                }
                 Fields header = new Fields(reader);
                 if (header.key == null) {
                     throw new IllegalArgumentException("a header has no key");

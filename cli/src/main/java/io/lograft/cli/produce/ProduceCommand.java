@@ -19,6 +19,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.model.Amount;
 import io.lograft.record.Compression;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,8 @@ public final class ProduceCommand extends ConnectedCommand {
             names = "--input",
             paramLabel = "text|json",
             defaultValue = "text",
-            description = "What a line holds: text, or a record as 'consume --output json' prints it. Default: text.")
+            description = "The form of the input: lines of text, or records as 'consume --output json' prints them."
+                    + " JSON records may also be in an array. Default: text.")
     private ProduceLineParser.Form input;
 
     @Option(names = "--partition", paramLabel = "P", description = "Write to this partition only.")
@@ -129,10 +131,10 @@ public final class ProduceCommand extends ConnectedCommand {
     private final AtomicLong failed = new AtomicLong();
     private final AtomicReference<Refusal> firstRefusal = new AtomicReference<>();
 
-    /** A line whose record was not acknowledged. */
-    private record Refusal(long line, LograftException why) {
+    /** A record that was not acknowledged. */
+    private record Refusal(ProduceInput.Place place, LograftException why) {
         private static Refusal first(Refusal one, Refusal other) {
-            return one == null || other.line < one.line ? other : one;
+            return one == null || other.place.isBefore(one.place) ? other : one;
         }
     }
 
@@ -151,7 +153,10 @@ public final class ProduceCommand extends ConnectedCommand {
         }
         UnaryOperator<ProducerRecord> encoding = start.call(() -> encode.encoding(cluster));
         StoppableInputStream stdin = new StoppableInputStream(System.in);
-        LineReader lines = new LineReader(new BomDecodingInputStream(stdin), stdin::isStopped);
+        InputStream decoded = new BomDecodingInputStream(stdin);
+        ProduceInput lines = input == ProduceLineParser.Form.JSON
+                ? new JsonProduceInput(decoded, stdin::isStopped)
+                : new ProduceInput.Lines(new LineReader(decoded, stdin::isStopped));
         CliFailure unreadable = null;
         if (Terminal.isStdinTerminal()) {
             context.err().println("Each line that you type becomes a record; Ctrl-D ends.");
@@ -161,13 +166,15 @@ public final class ProduceCommand extends ConnectedCommand {
             waiting.checkEvery(ProducerStallReporter.CHECK_INTERVAL);
             context.gracefulExit().onSignal(stdin::stop, SHUTDOWN_TIMEOUT, () -> producer.close(Duration.ZERO));
             do {
-                sendLines(producer, lines, line -> records.record(line).map(encoding));
+                sendLines(producer, lines, line -> encoding.apply(records.record(line)));
                 producer.flush();
             } while (stdin.hasMore() && firstRefusal.get() == null);
+        } catch (JsonSyntaxException e) {
+            unreadable = new CliFailure("INPUT", e.getMessage());
         } catch (IOException e) {
             unreadable = new CliFailure("INPUT", "standard input cannot be read: " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            unreadable = new CliFailure("INPUT", "line " + lines.count() + ": " + e.getMessage());
+            unreadable = new CliFailure("INPUT", lines.place() + ": " + e.getMessage());
         }
         print(context, lines, records);
         if (stdin.isStopped()) {
@@ -175,7 +182,7 @@ public final class ProduceCommand extends ConnectedCommand {
         }
         Refusal refusal = firstRefusal.get();
         if (refusal != null) {
-            throw failure(refusal, lines.count());
+            throw failure(refusal, lines.lineCount());
         }
         if (unreadable != null) {
             throw unreadable;
@@ -218,25 +225,24 @@ public final class ProduceCommand extends ConnectedCommand {
                 .build();
     }
 
-    private void sendLines(Producer producer, LineReader lines, Function<byte[], Optional<ProducerRecord>> records)
+    private void sendLines(Producer producer, ProduceInput lines, Function<byte[], ProducerRecord> records)
             throws IOException {
         while (firstRefusal.get() == null) {
             byte[] line = lines.next();
             if (line == null) {
                 return;
             }
-            long number = lines.count();
-            records.apply(line).ifPresent(record -> send(producer, record, number));
+            send(producer, records.apply(line), lines.place());
         }
     }
 
-    private void send(Producer producer, ProducerRecord record, long lineNumber) {
+    private void send(Producer producer, ProducerRecord record, ProduceInput.Place place) {
         producer.send(delay == null ? record : record.deliverAfter(delay), (written, failure) -> {
             if (failure == null) {
                 acknowledged.incrementAndGet();
             } else {
                 failed.incrementAndGet();
-                firstRefusal.accumulateAndGet(new Refusal(lineNumber, failure), Refusal::first);
+                firstRefusal.accumulateAndGet(new Refusal(place, failure), Refusal::first);
             }
         });
     }
@@ -244,16 +250,16 @@ public final class ProduceCommand extends ConnectedCommand {
     private record Produced(
             String topic, long acknowledged, long failed, long linesRead, Optional<Long> firstFailedLine) {}
 
-    private void print(CliContext context, LineReader lines, ProduceLineParser records) {
-        Optional<Long> failedLine = Optional.ofNullable(firstRefusal.get()).map(Refusal::line);
+    private void print(CliContext context, ProduceInput lines, ProduceLineParser records) {
+        Optional<Long> failedLine = Optional.ofNullable(firstRefusal.get()).map(refusal -> refusal.place.line());
         context.print(CliCommandResult.onlyAsDocument(
-                new Produced(topic, acknowledged.get(), failed.get(), lines.count(), failedLine)));
+                new Produced(topic, acknowledged.get(), failed.get(), lines.lineCount(), failedLine)));
         context.err()
                 .println(Amount.of(acknowledged.get(), "record") + " written to " + topic
                         + (acks == Acks.NONE ? ", not acknowledged" : ""));
         if (records.withoutKey() > 0) {
             context.err()
-                    .println("note: " + records.withoutKey() + " of " + Amount.of(lines.count(), "line")
+                    .println("note: " + records.withoutKey() + " of " + Amount.of(lines.lineCount(), "line")
                             + " had no separator and no key");
         }
         if (!records.ignoredFields().isEmpty()) {
@@ -262,26 +268,31 @@ public final class ProduceCommand extends ConnectedCommand {
         noteReturns(context, lines, records);
     }
 
-    private static void noteReturns(CliContext context, LineReader lines, ProduceLineParser records) {
-        if (lines.count() == 1 && records.returnsInFirst() > 0) {
+    private static void noteReturns(CliContext context, ProduceInput lines, ProduceLineParser records) {
+        if (records.returnsInFirst() > 0 && records.returnsInFirst() >= lines.lineCount()) {
             context.err()
-                    .println("note: the one line has " + Amount.of(records.returnsInFirst(), "carriage return")
-                            + " in it; if those are line endings, convert them: tr '\\r' '\\n'");
+                    .println("note: the " + (lines.lineCount() == 1 ? "one" : "first") + " line has "
+                            + Amount.of(records.returnsInFirst(), "carriage return") + " in it; "
+                            + LineReader.CONVERT_RETURNS);
         }
     }
 
-    private static String cutOff(LineReader lines) {
-        return " after line " + lines.count()
+    private String cutOff(ProduceInput lines) {
+        if (input == ProduceLineParser.Form.JSON && lines.restBytes() > 0) {
+            return " before " + lines.place() + ", of which " + Amount.past(lines.restBytes(), "byte")
+                    + " read and not written";
+        }
+        return " after " + (lines.place().element() > 0 ? lines.place() : "line " + lines.lineCount())
                 + (lines.restBytes() == 0
                         ? ""
                         : "; of the next line " + Amount.past(lines.restBytes(), "byte") + " read and not written");
     }
 
     private CliFailure failure(Refusal refusal, long linesRead) {
-        String which = failed.get() == 1 ? ", line " : ", the first of them line ";
+        String which = failed.get() == 1 ? ", " : ", the first of them ";
         return new CliFailure(
                 refusal.why.code().name(),
-                Amount.past(failed.get(), "record") + " not acknowledged" + which + refusal.line + ": "
+                Amount.past(failed.get(), "record") + " not acknowledged" + which + refusal.place + ": "
                         + refusal.why.reason() + "; the last line that was read is " + linesRead);
     }
 }

@@ -6,7 +6,6 @@ import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Parses each input line of {@code produce}, as text or JSON, into a record. Not thread-safe. */
@@ -59,7 +58,7 @@ final class ProduceLineParser {
         return withoutKey;
     }
 
-    /** Carriage returns within the first line; with no other line they were meant as line ends. */
+    /** Returns the number of carriage returns within the first line of text, which may be meant as line ends. */
     int returnsInFirst() {
         return Math.max(0, returnsInFirst);
     }
@@ -70,25 +69,22 @@ final class ProduceLineParser {
     }
 
     /**
-     * The record of a line; empty for a blank line among JSON lines. Throws IllegalArgumentException for a line that is
-     * not in the form that was asked for.
+     * Returns the record of a line of text, or of a JSON object. Throws IllegalArgumentException if that is not in the
+     * form that was asked for.
      */
-    Optional<ProducerRecord> record(byte[] line) {
-        if (returnsInFirst < 0) {
+    ProducerRecord record(byte[] line) {
+        if (returnsInFirst < 0 && options.form == Form.TEXT) {
             returnsInFirst = (int) new String(line, StandardCharsets.ISO_8859_1)
                     .chars()
                     .filter(c -> c == '\r')
                     .count();
-        }
-        if (options.form == Form.JSON && new String(line, StandardCharsets.ISO_8859_1).isBlank()) {
-            return Optional.empty();
         }
         ProducerRecord record = options.form == Form.JSON ? ofJson(line) : withHeaders(line);
         for (String header : options.headers) {
             int equals = header.indexOf('=');
             record = record.withHeader(header.substring(0, equals), utf8(header.substring(equals + 1)));
         }
-        return Optional.of(options.partition == null ? record : record.withPartition(options.partition));
+        return options.partition == null ? record : record.withPartition(options.partition);
     }
 
     /** JSON has its own null. A line with the null marker is refused, as it may mean that text or a tombstone. */

@@ -29,6 +29,7 @@ class JsonRecordParserTest {
         {"value":"x","timestampMs":"2026-01-01"}       | "timestampMs" is "2026-01-01"
         {"value":"x","timestampMs":-5}                 | "timestampMs" is "-5"
         {"value":"x","headers":{"a":"1"}}              | "headers" is not a list
+        {"value":"x","headers":["a=1"]}                | a header is not an object
         {"value":"x","headers":[{"key":"a","v":"1"}]}  | a header has neither "value"
         """)
     void aLineThatWouldBeWrittenAsSomethingElseIsRefused(String line, String cause) {

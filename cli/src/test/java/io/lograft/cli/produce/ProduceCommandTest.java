@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code produce} makes of its input, and what it says of it. */
 @Timeout(60)
@@ -117,6 +119,56 @@ class ProduceCommandTest {
         assertThat(records()).containsExactly("a|1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void jsonRecordsMayBeLinesOrAnArrayWithAnyLineEnd(String end) {
+        String lines = "{'key':'a','value':'1'}\n{\n  'key': 'b',\n  'value': '2'\n}\n";
+        String array = "[\n  {\n    'key': 'c',\n    'value': '3'\n  },\n  {'key': 'd', 'value': ']},'}\n]\n";
+
+        for (String input : List.of(lines, array, "[]")) {
+            assertThat(produce(input.replace('\'', '"').replace("\n", end), "--input", "json"))
+                    .as(err)
+                    .isZero();
+            assertThat(err).doesNotContain("note");
+        }
+
+        assertThat(records()).containsExactly("a|1", "b|2", "c|3", "d|]},");
+    }
+
+    @Test
+    void anArrayOnOneLineMayBeLongerThanALine() {
+        String record = "{\"value\":\"1\",\"offset\":\"" + "x".repeat(1 << 20) + "\"}";
+
+        assertThat(produce("[" + (record + ",").repeat(9) + record + "]", "--input", "json"))
+                .isZero();
+
+        assertThat(err).isEqualTo("10 records written to orders\n");
+    }
+
+    @Test
+    void aMistakeInJsonIsNamedWithItsLineAndColumn() {
+        assertThat(produce("{\"value\":\"1\"}\n{\"value\":\"2\",}\n", "--input", "json"))
+                .isOne();
+        assertThat(err).endsWith("error: INPUT: line 2, column 13: JSON allows no trailing comma; remove it\n");
+
+        assertThat(produce("[{\"value\":\"3\"},{\"key\":\"4\"}]", "--input", "json"))
+                .isOne();
+        assertThat(err).contains("error: INPUT: line 1 (record 2 of the array): it has neither \"value\"");
+        assertThat(records()).containsExactly("|1", "|3");
+    }
+
+    @Test
+    void textWhoseLinesEndWithCarriageReturnsIsToldHowToConvertThem() {
+        assertThat(produce("a\rb\rc\r")).isZero();
+        assertThat(err).contains("1 record written").contains("tr '\\r' '\\n'");
+
+        assertThat(produce("a\rb\rc\r\n\n")).isZero();
+        assertThat(err).contains("tr '\\r' '\\n'");
+
+        assertThat(produce("abc\r".repeat(LineReader.LINE_BYTES_MAX / 4 + 1))).isOne();
+        assertThat(err).contains("line 1 is longer than").contains("tr '\\r' '\\n'");
+    }
+
     @Test
     void aMarkerStandsForNull() {
         assertThat(produce("a:1\na:NULL\nNULL:2\na:\n", "--key-separator", ":", "--null-marker", "NULL"))
@@ -152,7 +204,7 @@ class ProduceCommandTest {
         assertThat(run("produce", "copy", "--input", "json")).isEqualTo(1);
         assertThat(err).isEqualTo("""
             1 record written to copy
-            error: INPUT: line 2: it is not a record in the format of 'consume --output json'
+            error: INPUT: line 2: the input ends inside this record
             """);
     }
 
