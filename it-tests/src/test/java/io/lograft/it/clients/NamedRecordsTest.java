@@ -1,6 +1,7 @@
 package io.lograft.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
@@ -71,6 +72,36 @@ class NamedRecordsTest {
                             .getSequencesList())
                     .containsExactly(4L);
             assertThat(cluster.lastSequences(NAME, "late")).isEqualTo(Map.of(new TopicPartition("late", 0), 4L));
+        }
+    }
+
+    @Test
+    void anOldSequenceIsWrittenSkippedOrUnverified() {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
+            cluster.admin().createTopic(NewTopic.of("outbox").withPartitions(1));
+            ProducerRecord row = ProducerRecord.of("outbox", "a row");
+            try (NamedProducer relay = cluster.namedProducer(NAME)) {
+                for (int id = 1; id <= 55; id++) {
+                    if (id != 5) {
+                        relay.send(row, id).join();
+                    }
+                }
+            }
+
+            try (NamedProducer relay = cluster.namedProducer(NAME)) {
+                CompletableFuture<RecordMetadata> old = relay.send(row, 4);
+                CompletableFuture<RecordMetadata> late = relay.send(row, 5);
+                CompletableFuture<RecordMetadata> recent = relay.send(row, 55);
+                CompletableFuture<RecordMetadata> renumbered = relay.send(row, 56);
+
+                assertThat(old.join().isUnverified()).isTrue();
+                assertThatThrownBy(late::join)
+                        .hasMessageContaining("OUT_OF_ORDER_SEQUENCE")
+                        .hasMessageContaining("skipped sequence 5 ");
+                assertThat(recent.join().isDuplicate()).isTrue();
+                assertThat(recent.join().offset()).isEqualTo(53);
+                assertThat(renumbered.join().offset()).isEqualTo(54);
+            }
         }
     }
 
