@@ -1,4 +1,4 @@
-// Creates and describes topics, groups and queues, by the native services. The connected broker relays to coordinators.
+// Manages topics, groups and queues, by the native services. The connected broker relays to coordinators.
 
 import { type Connection, type Link, loadProtos, type Method, metadataService, Retries } from "./connection";
 import type { GroupDescription, QueueDescription, TopicDescription } from "./descriptions";
@@ -9,10 +9,13 @@ import type { CreateQueueRequest } from "./generated/lograft/v1/CreateQueueReque
 import type { GroupServiceDefinition } from "./generated/lograft/v1/GroupService";
 import type { QueueServiceDefinition } from "./generated/lograft/v1/QueueService";
 import type { TopicDescription__Output } from "./generated/lograft/v1/TopicDescription";
+import type { TopicResult__Output } from "./generated/lograft/v1/TopicResult";
+import type { Position } from "./records";
 
 const CALL_TIMEOUT_MS = 30_000;
 const RETRY_MS = 30_000;
 const COMMAND_PARTITIONS_MAX = 10_000;
+const OFFSETS_TOPIC = "__consumer_offsets";
 const DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 // Those of `lograft queue create`. The brokers' own defaults are those of Kafka's share groups.
 const QUEUE_DEFAULTS = {
@@ -35,7 +38,7 @@ export interface TopicOptions {
   ifAbsent?: boolean;
 }
 
-/** Creates and describes topics, groups and queues. Each call retries passing failures for 30 seconds. */
+/** Manages topics, groups and queues. Each call retries passing failures for 30 seconds. */
 export class Admin {
   readonly #connection: Connection;
 
@@ -74,6 +77,65 @@ export class Admin {
       endOffset: logState?.highWatermark ?? null,
     }));
     return { name, partitions, configs: topic.configs };
+  }
+
+  /** The names of the topics, sorted, without the internal ones. */
+  async listTopics(): Promise<string[]> {
+    const { topics } = await this.#retried((link) => link.call(metadataService.ListTopics, {}, CALL_TIMEOUT_MS));
+    return topics.flatMap(({ name, internal }) => (internal ? [] : [name])).sort();
+  }
+
+  /** Deletes a topic with its records. Fails with UNKNOWN_TOPIC if there is none. */
+  async deleteTopic(name: string): Promise<void> {
+    // With the id, a retry cannot delete a topic that was created since.
+    const [{ topicId }] = await this.#retried(async (link) => allGood(await findTopics(link, [name])));
+    const request = { names: [name], topicIds: { [name]: topicId } };
+    await this.#retried(async (link) => {
+      const { results } = await link.call(services().admin.DeleteTopics, request, CALL_TIMEOUT_MS);
+      // The topic existed, so an earlier attempt has deleted it.
+      allGood(results.filter(({ failure }) => failure?.code !== "ERROR_CODE_UNKNOWN_TOPIC"));
+    });
+  }
+
+  /** Changes settings of a topic. Null removes a setting, so that the brokers' default applies again. */
+  async alterTopic(name: string, configs: Readonly<Record<string, Settings[string] | null>>): Promise<void> {
+    const remove = Object.keys(configs).filter((key) => configs[key] === null);
+    const set = asText(Object.fromEntries(Object.entries(configs).filter(([, value]) => value !== null)) as Settings);
+    await this.#retried(async (link) => this.#check(await link.call(services().admin.AlterTopic, { topic: name, set, remove }, CALL_TIMEOUT_MS)));
+  }
+
+  /** Raises the number of a topic's partitions to `total`. Records with a key may go to other partitions afterwards. */
+  async addPartitions(name: string, total: number): Promise<void> {
+    if (total !== (total | 0)) throw new TypeError("the number of partitions is a whole number");
+    const request = { topic: name, partitionCount: total };
+    await this.#retried(async (link) => this.#check(await link.call(services().admin.AddPartitions, request, CALL_TIMEOUT_MS)));
+  }
+
+  /** The names of the groups, sorted, without the queues. */
+  listGroups(): Promise<string[]> {
+    return this.#retried(async (link) => (await listGroups(link)).filter(({ kind }) => kind !== "share").map(({ groupId }) => groupId));
+  }
+
+  /** Deletes a group without members, and its offsets. */
+  async deleteGroup(name: string): Promise<void> {
+    await this.#retried(async (link) => {
+      const call = await coordinator(link, name);
+      allGood((await call(services().groups.DeleteGroups, { groupIds: [name] })).results);
+    });
+  }
+
+  /** Sets the offsets at which a group without members continues. A missing group is created. */
+  async setGroupOffsets(name: string, positions: readonly Position[]): Promise<void> {
+    if (!positions.every(({ partition, offset }) => partition === (partition | 0) && Number.isSafeInteger(offset) && offset >= 0)) {
+      throw new TypeError("partitions and offsets are whole numbers from 0");
+    }
+    await this.#retried(async (link) => {
+      const topics = allGood(await findTopics(link, [...new Set(positions.map(({ topic }) => topic))]));
+      const ids = new Map(topics.map((topic) => [topic.name, topic.topicId]));
+      const offsets = positions.map(({ topic, partition, offset }) => ({ topicId: ids.get(topic), partition, offset }));
+      const call = await coordinator(link, name);
+      allGood((await call(services().groups.CommitOffsets, { groupId: name, generationId: -1, offsets })).results);
+    });
   }
 
   /** Fails with UNKNOWN_GROUP if there is none. A group is created by its first member. */
@@ -118,21 +180,44 @@ export class Admin {
     });
   }
 
-  async #retried<Result>(calls: (link: Link) => Promise<Result>): Promise<Result> {
-    const retries = new Retries(this.#connection.warn);
-    const deadline = performance.now() + RETRY_MS;
-    for (;;) {
-      const link = this.#connection.open();
-      try {
-        return await calls(link);
-      } catch (error) {
-        const failure = known(error);
-        if (!failure.retriable || performance.now() >= deadline) throw error;
-        if (["UNAVAILABLE", "REQUEST_TIMED_OUT", "CONTROLLER_UNAVAILABLE"].includes(failure.code)) this.#connection.avoid(link);
-        await retries.pause("an administration call", failure);
-      } finally {
-        link.close();
-      }
+  /** The names of the queues, sorted. */
+  listQueues(): Promise<string[]> {
+    return this.#retried(async (link) => (await listGroups(link)).filter(({ kind }) => kind === "share").map(({ groupId }) => groupId));
+  }
+
+  /** Deletes a queue without workers. Its topics and its dead-letter topic stay. */
+  async deleteQueue(name: string): Promise<void> {
+    await this.#retried(async (link) => (await coordinator(link, name))(services().queues.DeleteQueue, { queue: name }));
+  }
+
+  #check({ result }: { result: TopicResult__Output | null }): void {
+    if (result?.warning) this.#connection.warn(result.warning);
+    if (result?.failure) throw ofFailure(result.failure);
+  }
+
+  #retried<Result>(calls: (link: Link) => Promise<Result>): Promise<Result> {
+    return retried(this.#connection, calls);
+  }
+}
+
+/**
+ * Makes the calls, and repeats them after passing failures.
+ * @internal
+ */
+export async function retried<Result>(connection: Connection, calls: (link: Link) => Promise<Result>): Promise<Result> {
+  const retries = new Retries(connection.warn);
+  const deadline = performance.now() + RETRY_MS;
+  for (;;) {
+    const link = connection.open();
+    try {
+      return await calls(link);
+    } catch (error) {
+      const failure = known(error);
+      if (!failure.retriable || performance.now() >= deadline) throw error;
+      if (["UNAVAILABLE", "REQUEST_TIMED_OUT", "CONTROLLER_UNAVAILABLE"].includes(failure.code)) connection.avoid(link);
+      await retries.pause("an administration call", failure);
+    } finally {
+      link.close();
     }
   }
 }
@@ -163,8 +248,27 @@ function services() {
 /** Returns the means to call the broker that has a group or a queue. */
 async function coordinator(link: Link, groupId: string) {
   const found = await link.call(services().groups.FindCoordinator, { groupId }, CALL_TIMEOUT_MS);
+  return relayedTo(link, found.coordinator?.brokerId);
+}
+
+function relayedTo(link: Link, brokerId: number | undefined) {
   return <Request, Response>(method: Method<Request, Response>, request: Request) =>
-    link.call({ ...method, path: `/relay.${found.coordinator?.brokerId}.${method.path.slice(1)}` }, request, CALL_TIMEOUT_MS);
+    link.call({ ...method, path: `/relay.${brokerId}.${method.path.slice(1)}` }, request, CALL_TIMEOUT_MS);
+}
+
+/** Asks each live broker for the groups and queues that it coordinates, and sorts them by name. */
+async function listGroups(link: Link) {
+  const { brokers } = await link.call(metadataService.DescribeCluster, {}, CALL_TIMEOUT_MS);
+  const live = brokers.filter(({ fenced, controllerOnly }) => !fenced && !controllerOnly);
+  const [offsetsTopic] = await findTopics(link, [OFFSETS_TOPIC]);
+  const answers = await Promise.all(live.map(({ endpoint }) => relayedTo(link, endpoint?.brokerId)(services().groups.ListGroups, {})));
+  const groups = new Map(answers.flatMap((answer) => answer.groups).map((group) => [group.groupId, group]));
+  const covered = new Set(answers.flatMap(({ leaderEpochs }) => Object.keys(leaderEpochs)));
+  // Brokers before 0.6.0 list groups, but name no partitions.
+  if (covered.size < offsetsTopic.partitions.length && (covered.size > 0 || groups.size === 0)) {
+    throw new LograftError("COORDINATOR_NOT_AVAILABLE", "some groups have no coordinator, so the list would be incomplete");
+  }
+  return [...groups.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
 }
 
 function asText(settings: Settings = {}): Record<string, string> {

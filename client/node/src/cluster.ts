@@ -1,15 +1,21 @@
-import { Admin } from "./admin";
-import { Connection } from "./connection";
+import { Admin, retried } from "./admin";
+import { Connection, logService, PROBE_TIMEOUT_MS } from "./connection";
 import { findBroker, followBrokers } from "./discovery";
 import { LograftError } from "./errors";
+import { isInHandler } from "./handler-scope";
+import { NamedProducer } from "./named-producer";
 import { Publisher } from "./publisher";
 import type { Message, Published } from "./records";
 import { readDirectory, type Security } from "./security";
-import { type SubscribeOptions, Subscription } from "./subscription";
+import type { SubscribeOptions } from "./subscribe-options";
+import { Subscription } from "./subscription";
+import { checkedMs, DEFAULT_TIMEOUTS, within } from "./timeouts";
 import { Transactions } from "./transactions";
 import { Worker } from "./worker";
 
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}$/;
+// Nothing tells whether close() is awaited in the body of a loop, which then cannot end. So that wait has a limit.
+const LOOP_WAIT_MS = 10_000;
 
 export interface ConnectOptions {
   /** gRPC addresses, as an array or with commas. Default: LOGRAFT_BOOTSTRAP, or else localhost:7400. */
@@ -20,6 +26,8 @@ export interface ConnectOptions {
   clientId?: string;
   /** For how long the brokers are tried again. Default: 10,000. */
   connectTimeoutMs?: number;
+  /** After how long a frozen process loses its partitions and its records of queues. Default: 30,000. At least 1,000. */
+  sessionTimeoutMs?: number;
   /** After how long a record or a transaction fails. Default: 120,000. */
   publishTimeoutMs?: number;
   /** How much memory the queued records may take before `publish` fails with BUSY. Default: 512 MiB. */
@@ -39,6 +47,7 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
     security = process.env.LOGRAFT_SECURITY || undefined,
     clientId = "node",
     connectTimeoutMs = 10_000,
+    sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
     publishTimeoutMs = 120_000,
     publishBufferBytes = 512 << 20,
     discover = true,
@@ -54,7 +63,8 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   }
   if (!(publishBufferBytes > 0)) throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
   const currentSecurity = () => (typeof security === "string" ? readDirectory(security) : security);
-  const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy);
+  const sessionMs = checkedMs("sessionTimeoutMs", sessionTimeoutMs, 1_000, 3_600_000);
+  const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy, sessionMs);
   await findBroker(connection, connectTimeoutMs);
   if (discover) await followBrokers(connection);
   return new Cluster(connection, publishTimeoutMs, publishBufferBytes);
@@ -62,19 +72,23 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
 
 /** A client of one cluster, made by {@link connect}. */
 export class Cluster {
-  /** Creates and describes topics, groups and queues. */
+  /** Manages topics, groups and queues. */
   readonly admin: Admin;
   readonly #connection: Connection;
   readonly #publisher: Publisher;
   readonly #transactions: Transactions;
   readonly #subscriptions = new Set<Subscription>();
   readonly #workers = new Set<Worker>();
+  readonly #producers = new Set<NamedProducer>();
+  readonly #limits: { timeoutMs: number; bufferBytes: number };
+  #isPublishingClosed = false;
 
   /** @internal */
   constructor(connection: Connection, publishTimeoutMs: number, publishBufferBytes: number) {
     this.#connection = connection;
     this.#publisher = new Publisher(connection, publishTimeoutMs, publishBufferBytes);
     this.#transactions = new Transactions(connection, publishTimeoutMs);
+    this.#limits = { timeoutMs: publishTimeoutMs, bufferBytes: publishBufferBytes };
     this.admin = new Admin(connection);
   }
 
@@ -107,6 +121,20 @@ export class Cluster {
     if (failures.length > 0) throw failures[0];
   }
 
+  /** Returns a producer whose records are written once for each sequence, even across processes. Use a name in one process at a time. */
+  namedProducer(name: string): NamedProducer {
+    if (this.#isPublishingClosed) throw new Error("the cluster is closed");
+    const producer: NamedProducer = new NamedProducer(this.#connection, name, this.#limits, () => this.#producers.delete(producer));
+    this.#producers.add(producer);
+    return producer;
+  }
+
+  /** The last sequence of a named producer in each partition of a topic, or 0 where none is remembered. */
+  async lastSequences(name: string, topic: string): Promise<number[]> {
+    const request = { producerName: name, topic };
+    return (await retried(this.#connection, (link) => link.call(logService.LastSequences, request, PROBE_TIMEOUT_MS))).sequences;
+  }
+
   /** Returns the records of topics, to iterate over. Reading begins with the loop. */
   subscribe(topics: string | readonly string[], options: SubscribeOptions = {}): Subscription {
     const subscription: Subscription = new Subscription(this.#connection, [topics].flat(), options, () =>
@@ -136,14 +164,48 @@ export class Cluster {
   }
 
   /**
-   * Stops the subscriptions and workers, and waits for the queued records. Each loop then commits and ends by itself.
+   * Stops the subscriptions and workers, lets their running handlers finish, and then waits for the queued records.
    *
-   * @param options.timeoutMs the records that are not acknowledged after this time fail.
+   * Those handlers can publish until they end. Called from a queue's handler or from transform, it waits only for the
+   * queued records. Without a timeout, it waits for the current record of a loop for at most 10 seconds.
+   *
+   * @param options.timeoutMs after this time it waits for no handler, and the records that are not acknowledged fail.
    */
-  async close(options: { timeoutMs?: number } = {}): Promise<void> {
+  async close({ timeoutMs }: { timeoutMs?: number } = {}): Promise<void> {
+    const deadline = performance.now() + (timeoutMs ?? Infinity);
     this.#connection.isClosed = true;
-    for (const subscription of this.#subscriptions) subscription.stop();
-    for (const worker of this.#workers) worker.stop();
-    await this.#publisher.close(options.timeoutMs);
+    const handlers = [...this.#workers].flatMap((worker) => worker.drain());
+    const loops: Array<Promise<void>> = [];
+    for (const subscription of this.#subscriptions) {
+      if (subscription.use) (subscription.use === "transform" ? handlers : loops).push(subscription.drain());
+      else subscription.stop();
+    }
+    const closed = this.#closeAfter([...handlers, ...loops], deadline);
+    if (isInHandler()) return this.#flush();
+    if (timeoutMs !== undefined) return closed;
+    const [haveLoopsEnded] = await Promise.all([within(LOOP_WAIT_MS, Promise.allSettled(loops)), Promise.allSettled(handlers)]);
+    if (haveLoopsEnded) return closed;
+    this.#connection.warn(`close() has waited ${LOOP_WAIT_MS} ms for a subscription's current record; inside its loop, call stop() instead`);
+    await Promise.all([this.#closeSubscriptions(), this.#flush()]);
+  }
+
+  async #closeAfter(handlers: Array<Promise<void>>, deadline: number): Promise<void> {
+    if (handlers.length > 0 && !(await within(deadline - performance.now(), Promise.allSettled(handlers)))) {
+      this.#connection.warn("handlers are still running at the timeout of close(), and can no longer publish");
+      void this.#closeSubscriptions();
+    }
+    this.#isPublishingClosed = true;
+    const timeoutMs = deadline - performance.now();
+    // Each record reports its own failure.
+    await Promise.allSettled([this.#publisher.close(timeoutMs), ...[...this.#producers].map((producer) => producer.close({ timeoutMs }))]);
+  }
+
+  /** A subscription that is read by poll has no loop whose end would close it. */
+  async #closeSubscriptions(): Promise<void> {
+    await Promise.allSettled([...this.#subscriptions].map((subscription) => subscription.close()));
+  }
+
+  async #flush(): Promise<void> {
+    await Promise.allSettled([this.#publisher, ...this.#producers].map((each) => each.flush()));
   }
 }

@@ -7,9 +7,11 @@ import { loadSync, type PackageDefinition } from "@grpc/proto-loader";
 import { type LograftError, ofCall } from "./errors";
 import type { LogServiceDefinition } from "./generated/lograft/v1/LogService";
 import type { MetadataServiceDefinition } from "./generated/lograft/v1/MetadataService";
+import { version } from "./generated/version";
 import { RelayedCall } from "./relay";
 import { authorization, type Security, tlsOf } from "./security";
 import { QueuedStream } from "./stream";
+import { DEFAULT_TIMEOUTS } from "./timeouts";
 
 /** Reads files such as "log_service". */
 export function loadProtos(...names: string[]): PackageDefinition {
@@ -20,8 +22,6 @@ export function loadProtos(...names: string[]): PackageDefinition {
 const protos = loadProtos("log_service", "metadata");
 export const logService = protos["lograft.v1.LogService"] as unknown as LogServiceDefinition;
 export const metadataService = protos["lograft.v1.MetadataService"] as unknown as MetadataServiceDefinition;
-
-const { version } = require("../package.json") as { version: string };
 
 const OPTIONS = {
   "grpc.primary_user_agent": `lograft-node/${version}`,
@@ -52,6 +52,7 @@ export class Link {
     private readonly useProxy: boolean,
     /** The brokers of any other cluster refuse this link's calls. Empty allows all. */
     private readonly clusterId = "",
+    private readonly sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
   ) {
     const login = security && authorization(security);
     if (login) this.#metadata.set("authorization", login);
@@ -86,15 +87,15 @@ export class Link {
 
   /** A stream that the broker ends if this process freezes or its machine is lost, but not if the main thread is busy. */
   streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
-    const { address, security, clientId, useProxy, clusterId } = this;
-    const call = new RelayedCall({ address, security, clientId, useProxy, clusterId, path: method.path }, method);
+    const { address, security, clientId, useProxy, clusterId, sessionTimeoutMs } = this;
+    const call = new RelayedCall({ address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path }, method);
     this.#calls.add(call);
     return new QueuedStream(call, address);
   }
 
-  /** Lets the broker end the later calls if this link sends nothing for 30 seconds. */
+  /** Lets the broker end the later calls if this link sends nothing for the session timeout. */
   promiseHeartbeats(): void {
-    this.#metadata.set("lograft-heartbeats", "true");
+    this.#metadata.set("lograft-heartbeats", String(this.sessionTimeoutMs));
   }
 
   duplex<Request, Response>(method: Method<Request, Response>, timeoutMs = Infinity): ClientDuplexStream<Request, Response> {
@@ -129,6 +130,7 @@ export class Connection {
     private readonly clientId: string,
     readonly warn: (message: string) => void,
     private readonly useProxy = false,
+    readonly sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
   ) {
     this.#addresses = listed;
   }
@@ -141,7 +143,7 @@ export class Connection {
   open(address = this.address): Link {
     // Another cluster may have taken an address since it was learned.
     const clusterId = this.listed.includes(address) ? "" : this.clusterId;
-    return new Link(address, this.security(), this.clientId, this.useProxy, clusterId);
+    return new Link(address, this.security(), this.clientId, this.useProxy, clusterId, this.sessionTimeoutMs);
   }
 
   /** Later links go to these brokers, and to the listed ones if all of them fail. */

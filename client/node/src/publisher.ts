@@ -3,13 +3,9 @@ import { type Connection, Retries } from "./connection";
 import { LograftError } from "./errors";
 import { Outbox } from "./outbox";
 import { PublishStream } from "./publish-stream";
-import { type Message, type Published, sizeOf, toWire } from "./records";
+import { type Message, type Published, RECORD_OVERHEAD_BYTES, sizeToPublish, toWire } from "./records";
 import type { Outcome } from "./send-window";
 
-// About what the objects of a queued record take.
-const RECORD_OVERHEAD_BYTES = 500;
-// A larger request would end the whole stream.
-const RECORD_BYTES_MAX = (16 << 20) - 1024;
 const TICK_MS = 100;
 // An open stream keeps the process alive, so an idle one is closed.
 const IDLE_MS = 5_000;
@@ -57,10 +53,7 @@ export class Publisher {
   add(message: Message, outcome: Outcome): void {
     if (this.#giveUpAt !== undefined) throw new Error("the cluster is closed");
     const record = toWire(message);
-    const size = sizeOf(record);
-    if (size > RECORD_BYTES_MAX) {
-      throw new LograftError("RECORD_TOO_LARGE", `the record has ${size} bytes; the limit is ${RECORD_BYTES_MAX}`);
-    }
+    const size = sizeToPublish(record);
     if (this.#isFull) {
       const cure = "await earlier records, use publishAll, or raise publishBufferBytes";
       throw new LograftError("BUSY", `the ${this.#outbox.count} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
@@ -76,6 +69,11 @@ export class Publisher {
 
   get #isFull(): boolean {
     return this.#outbox.bytes + this.#outbox.count * RECORD_OVERHEAD_BYTES >= this.bufferBytes;
+  }
+
+  /** Waits until no record is queued. */
+  async flush(): Promise<void> {
+    while (this.#outbox.count > 0) await this.progress();
   }
 
   /** Takes no more records, and fails those that are left after the timeout. */

@@ -1,8 +1,9 @@
+import { Assignment, type Seek } from "./assignment";
 import type { GrowingCredit } from "./credit";
 import { type LograftError, ofFailure } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
-import { fromWire, type LogRecord, type Position, sizeOf } from "./records";
+import { fromWire, type LogRecord, nameOf, type Position, sizeOf, type TopicPartition } from "./records";
 
 /** Another member has the partition now, and gets its uncommitted records again. */
 export const FENCED = ["ILLEGAL_GENERATION", "UNKNOWN_MEMBER"];
@@ -11,9 +12,6 @@ export const MISSING = ["UNKNOWN_TOPIC", "UNKNOWN_PARTITION"];
 const TAKEN_AWAY = [...FENCED, ...MISSING];
 // A batch may become a transaction, whose size is limited.
 const JOINED_BYTES_MAX = 1 << 20;
-
-type Partition = Pick<Position, "topic" | "partition">;
-const nameOf = ({ topic, partition }: Partition) => `${topic}-${partition}`;
 
 /** The last of the positions for each partition. */
 export function lastOfEach(positions: Iterable<Position>): Position[] {
@@ -35,36 +33,118 @@ export class Reading {
   commitFailure?: LograftError;
   /** That of the records that were taken last. */
   membership = "";
+  /** Whether the broker has version 0.6.0 or older. Undefined before its first response. */
+  isBrokerOld?: boolean;
   readonly #deliveries: Array<Pick<Response, "records" | "membership"> & { credit: number }> = [];
   readonly #uncommitted = new Map<string, Position>();
+  /** The number of unanswered seeks of each partition. Its records are out of date until the last answer. */
+  readonly #seeking = new Map<string, number>();
+  /** Until the stream has partitions, seeks and pauses are only noted in the assignment. */
+  #hasPartitions = false;
+  #isEndReported = false;
 
   constructor(
     private readonly send: (request: SubscribeRequest) => void,
     private readonly hasGroup: boolean,
     private readonly warn: (message: string) => void,
     private readonly credit?: GrowingCredit,
+    private readonly assignment = new Assignment(),
   ) {}
 
-  /** Must not be called while the application handles a record, because it may release that partition. */
-  onResponse({ records, creditUsed, membership, assigned, revoked, committed, lost, warning }: Response): void {
+  /** True once the broker has reported the end, and all records before it are taken. */
+  get isAtEnd(): boolean {
+    return this.#isEndReported && this.#seeking.size === 0 && this.#deliveries.length === 0;
+  }
+
+  /** Returns the partitions that are new to the application. The caller passes on revoked and lost ones after its callbacks. */
+  onResponse({ records, creditUsed, membership, assigned, committed, warning, sought, atEnd }: Response): TopicPartition[] {
     if (records.length > 0) {
+      const current = this.#seeking.size === 0 ? records : records.filter((record) => !this.#seeking.has(nameOf(record)));
       // Older brokers do not say how much credit a response took. Too much credit only makes the buffer larger.
-      this.#deliveries.push({ records, membership, credit: creditUsed || generousSize(records) });
+      this.#deliveries.push({ records: current, membership, credit: creditUsed || generousSize(records) });
+      this.#rewindPaused();
     }
+    const added = assigned.length > 0 ? this.#onAssigned(assigned) : [];
+    this.onCommitted(committed);
+    if (warning) this.warn(warning);
+    for (const result of sought) this.#onSought(result);
+    this.#isEndReported ||= atEnd;
+    return added;
+  }
+
+  #onAssigned(assigned: Response["assigned"]): TopicPartition[] {
+    const { paused, seeks } = this.assignment;
+    this.#hasPartitions = true;
+    this.#isEndReported = false;
     for (const position of assigned) {
       if (position.offset >= 0) this.positions.set(nameOf(position), position);
     }
-    if (revoked.length > 0) {
-      this.commit();
-      this.#drop(revoked);
-      this.send({ release: { partitions: revoked } });
-    }
-    this.onCommitted(committed);
-    if (lost.length > 0) {
-      this.warn(`${lost.length} partitions were lost; their uncommitted records are delivered again`);
-      this.#drop(lost);
-    }
-    if (warning) this.warn(warning);
+    const added = this.assignment.add(assigned);
+    // An assignment ends a pause. But a pause that was sent before may have reached the broker only after it.
+    this.resume(added);
+    // Without a group, the requests of the previous stream still apply.
+    const unsent = assigned.map(nameOf).filter((name) => !this.#seeking.has(name));
+    this.pause(assigned.filter((each) => paused.has(nameOf(each))));
+    this.seek(unsent.flatMap((name) => seeks.get(name) ?? []));
+    return added;
+  }
+
+  #onSought({ failure, ...position }: Response["sought"][number]): void {
+    const name = nameOf(position);
+    const unanswered = (this.#seeking.get(name) ?? 1) - 1;
+    this.#isEndReported = false;
+    if (unanswered > 0) return void this.#seeking.set(name, unanswered);
+    this.#seeking.delete(name);
+    this.assignment.seeks.delete(name);
+    if (failure) this.warn(`the seek in ${name} failed: ${ofFailure(failure).message}`);
+    else this.positions.set(name, position);
+  }
+
+  /** Commits and gives up revoked partitions. Must not be called while the application handles a record. */
+  release(partitions: TopicPartition[]): void {
+    this.commit();
+    this.#forget(partitions);
+    this.send({ release: { partitions } });
+  }
+
+  /** Returns those of the partitions that were not released before. */
+  lose(partitions: TopicPartition[]): TopicPartition[] {
+    this.warn(`${partitions.length} partitions were lost; their uncommitted records are delivered again`);
+    return this.#forget(partitions);
+  }
+
+  seek(targets: Seek[]): void {
+    for (const target of targets) this.assignment.seeks.set(nameOf(target), target);
+    if (targets.length === 0 || !this.#hasPartitions) return;
+    for (const name of targets.map(nameOf)) this.#seeking.set(name, (this.#seeking.get(name) ?? 0) + 1);
+    this.#dropRecords(targets);
+    this.send({ seek: { targets } });
+  }
+
+  pause(partitions: TopicPartition[]): void {
+    for (const each of partitions) this.assignment.paused.add(nameOf(each));
+    if (partitions.length === 0 || !this.#hasPartitions) return;
+    this.send({ pause: { partitions } });
+    this.#rewindPaused();
+  }
+
+  resume(partitions: readonly TopicPartition[]): void {
+    const resumed = partitions.filter((each) => this.assignment.paused.delete(nameOf(each)));
+    if (resumed.length > 0 && this.#hasPartitions) this.send({ resume: { partitions: resumed } });
+  }
+
+  /** Buffered records of paused partitions would keep the credit from the others, so they are fetched again later. */
+  #rewindPaused(): void {
+    const { paused } = this.assignment;
+    if (paused.size === 0) return;
+    const buffered = this.#deliveries.flatMap(({ records }) => records.filter((record) => paused.has(nameOf(record))));
+    this.seek(lastOfEach(buffered.reverse()).map(({ topic, partition, offset }) => ({ topic, partition, offset })));
+  }
+
+  /** Tells the broker that the application is not stuck. */
+  showProgress(): void {
+    if (this.#uncommitted.size > 0) this.commit();
+    else if (this.hasGroup && this.#deliveries.length > 0 && !this.isBrokerOld) this.send({ creditBytes: 0 });
   }
 
   onCommitted(results: Response["committed"]): void {
@@ -116,14 +196,19 @@ export class Reading {
     this.#uncommitted.clear();
   }
 
-  #drop(partitions: Partition[]): void {
-    const gone = new Set(partitions.map(nameOf));
-    for (const delivery of this.#deliveries) {
-      delivery.records = delivery.records.filter((record) => !gone.has(nameOf(record)));
-    }
-    for (const name of gone) {
+  #forget(partitions: TopicPartition[]): TopicPartition[] {
+    this.#dropRecords(partitions);
+    for (const name of partitions.map(nameOf)) {
       this.positions.delete(name);
       this.#uncommitted.delete(name);
+    }
+    return this.assignment.remove(partitions);
+  }
+
+  #dropRecords(partitions: TopicPartition[]): void {
+    const names = new Set(partitions.map(nameOf));
+    for (const delivery of this.#deliveries) {
+      delivery.records = delivery.records.filter((record) => !names.has(nameOf(record)));
     }
   }
 }

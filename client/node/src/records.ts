@@ -1,11 +1,17 @@
 // What applications write and read.
 
+import { LograftError } from "./errors";
 import type { Header } from "./generated/lograft/v1/Header";
 import type { LogRecord__Output } from "./generated/lograft/v1/LogRecord";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 
 // For the tags and lengths of a field, and for the numbers of a record.
 const FIELD_BYTES = 16;
+
+/** About what the objects of a queued record take. */
+export const RECORD_OVERHEAD_BYTES = 500;
+/** A larger request would end the whole stream. */
+export const REQUEST_BYTES_MAX = (16 << 20) - 1024;
 
 /** Text is written as UTF-8. */
 export type Data = Uint8Array | string | null;
@@ -25,9 +31,12 @@ export interface Message {
   deliverAtMs?: number;
 }
 
-export interface Position {
+export interface TopicPartition {
   topic: string;
   partition: number;
+}
+
+export interface Position extends TopicPartition {
   offset: number;
 }
 
@@ -48,13 +57,17 @@ export interface LogRecord extends Position {
   timestampMs: number;
 }
 
+/** Such as "orders-0". */
+export function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
+}
+
 /** Copies the bytes, so that the caller may reuse its buffers while the record is retried. */
 export function toWire({ topic, value, key, headers, partition, timestampMs, deliverAtMs }: Message): PublishOneRequest {
   if (typeof topic !== "string") throw new TypeError("a message needs a topic");
   if (value === undefined) throw new TypeError("a message needs a value; null writes a tombstone");
-  if (!(isWhole(partition) && isWhole(timestampMs) && isWhole(deliverAtMs)) || Math.abs(partition ?? 0) >= 2 ** 31) {
-    throw new TypeError("partition, timestampMs and deliverAtMs are whole numbers");
-  }
+  if (!Number.isInteger(partition ?? 0) || Math.abs(partition ?? 0) >= 2 ** 31) throw new TypeError("a partition is a whole number");
+  if (!isTime(timestampMs) || !isTime(deliverAtMs)) throw new TypeError("timestampMs and deliverAtMs are numbers of milliseconds");
   if (deliverAtMs && deliverAtMs > 0 && deliverAtMs < Date.UTC(1973, 0)) {
     throw new RangeError(`deliverAtMs ${deliverAtMs} is before 1973; give milliseconds since 1970, not seconds or a delay`);
   }
@@ -65,14 +78,14 @@ export function toWire({ topic, value, key, headers, partition, timestampMs, del
       key: bytes(key),
       value: bytes(value),
       headers: headers && headersToWire(headers),
-      timestampMs,
-      deliverAtMs,
+      timestampMs: timestampMs && Math.floor(timestampMs),
+      deliverAtMs: deliverAtMs && Math.ceil(deliverAtMs),
     },
   };
 }
 
-function isWhole(number: number | undefined): boolean {
-  return Number.isSafeInteger(number ?? 0);
+function isTime(ms: number | undefined): boolean {
+  return Number.isFinite(ms ?? 0) && Math.abs(ms ?? 0) <= Number.MAX_SAFE_INTEGER;
 }
 
 function headersToWire(headers: NonNullable<Message["headers"]>): Header[] {
@@ -84,6 +97,13 @@ function headersToWire(headers: NonNullable<Message["headers"]>): Header[] {
 export function sizeOf({ topic = "", record }: PublishOneRequest): number {
   let size = Buffer.byteLength(topic) + (record?.key?.length ?? 0) + (record?.value?.length ?? 0) + 4 * FIELD_BYTES;
   if (record?.headers) for (const { key = "", value } of record.headers) size += Buffer.byteLength(key) + (value?.length ?? 0) + FIELD_BYTES;
+  return size;
+}
+
+/** As {@link sizeOf}, but throws for a record that no request can carry. */
+export function sizeToPublish(record: PublishOneRequest): number {
+  const size = sizeOf(record);
+  if (size > REQUEST_BYTES_MAX) throw new LograftError("RECORD_TOO_LARGE", `the record has ${size} bytes; the limit is ${REQUEST_BYTES_MAX}`);
   return size;
 }
 

@@ -15,13 +15,14 @@ export interface Destination {
   clientId: string;
   useProxy: boolean;
   clusterId: string;
+  sessionTimeoutMs: number;
   path: string;
 }
 
-export type ToThread = Uint8Array | "end" | "cancel";
+export type ToThread = Uint8Array | "end" | "cancel" | "seen";
 export type FromThread = Uint8Array | { code: status; details: string; rich?: Uint8Array };
 
-/** Stands in for a call of gRPC. An empty request must be harmless to the method, as that is the heartbeat. */
+/** Stands in for a call of gRPC. The method is Subscribe or Work, whose heartbeats the thread knows. */
 export class RelayedCall<Request, Response> extends EventEmitter {
   writableEnded = false;
   readonly #thread: Thread;
@@ -39,6 +40,7 @@ export class RelayedCall<Request, Response> extends EventEmitter {
         this.emit("end");
         this.emit("status", message);
       } else {
+        this.#post("seen");
         const metadata = new Metadata();
         if (message.rich) metadata.set(DETAILS, bufferOf(message.rich));
         this.emit("error", { ...message, metadata });

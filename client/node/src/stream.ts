@@ -11,6 +11,8 @@ interface Call<Request> extends Pick<EventEmitter, "on"> {
 
 /** A stream whose responses wait in a queue. The queue is not limited, so the protocol must be: by credit, for example. */
 export class QueuedStream<Request, Response> {
+  /** Is told of a failure at once, even if no one waits for the stream. */
+  onFailure?: (error: LograftError) => void;
   readonly #call: Call<Request>;
   readonly #responses: Response[] = [];
   #error?: LograftError;
@@ -25,6 +27,7 @@ export class QueuedStream<Request, Response> {
     });
     call.on("error", (ended: Error & StatusObject) => {
       this.#error = ofCall(ended, address);
+      this.onFailure?.(this.#error);
       this.wake();
     });
     // A failed stream has an "end" too, so only both events together mean success.
@@ -39,6 +42,11 @@ export class QueuedStream<Request, Response> {
   /** True once the broker has ended the stream without an error, and all responses are taken. */
   get hasEnded(): boolean {
     return this.#isOver && this.#responses.length === 0;
+  }
+
+  /** Is set as soon as the stream has failed, though responses may still wait. */
+  get failure(): LograftError | undefined {
+    return this.#error;
   }
 
   send(request: Request): void {

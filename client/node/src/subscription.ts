@@ -1,49 +1,18 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Connection, type Link, logService, metadataService, PROBE_TIMEOUT_MS, Retries } from "./connection";
-import { GrowingCredit, INITIAL_BYTES } from "./credit";
-import { known, LograftError } from "./errors";
-import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
-import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
-import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
-import { after, FENCED, lastOfEach, MISSING, Reading } from "./reading";
-import { type LogRecord, type Message, type Position, toWire } from "./records";
-import type { QueuedStream } from "./stream";
-import { TopicChanges } from "./topic-changes";
-import { transact } from "./transactions";
+import type { Seek } from "./assignment";
+import { nextBatchSize, TransactionBuilder } from "./batch-sizes";
+import type { Connection } from "./connection";
+import { runAsHandler } from "./handler-scope";
+import { Reader } from "./reader";
+import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
+import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
+import { checkedMs } from "./timeouts";
 
-const TURN_MS = 50;
-const COMMIT_INTERVAL_MS = 1_000;
-const COMMIT_TIMEOUT_MS = 30_000;
-const CLOSE_TIMEOUT_MS = 10_000;
+// Transactions are short, because partitions are released only between them.
 const TRANSFORM_MS = 1_000;
-const RESETS = { earliest: "OFFSET_RESET_EARLIEST", latest: "OFFSET_RESET_LATEST", error: "OFFSET_RESET_ERROR" } as const;
 
-export interface SubscribeOptions {
-  /** Shares the partitions with the group's other members, and commits offsets. */
-  group?: string;
-  /** With a group, also reads the topics whose whole name matches (RE2 syntax). */
-  pattern?: string;
-  /** Where to begin in a partition without a committed offset or a position. Default: "earliest". */
-  start?: "earliest" | "latest" | "error";
-  /** Without a group, the first offsets. */
-  positions?: readonly Position[];
-  /** Also reads the records of open and aborted transactions. */
-  uncommitted?: boolean;
-  /** How much the broker may send ahead. By default that grows with the link, from 1 MiB to 16 MiB. */
-  bufferBytes?: number;
-  /** How long a rebalance waits for the record that you are handling. Default: 30,000. At most 60,000. */
-  releaseTimeoutMs?: number;
-  /** Stops the subscription, as {@link Subscription.stop} does. */
-  signal?: AbortSignal;
-}
-
-interface Session {
-  link: Link;
-  stream: QueuedStream<SubscribeRequest, Response>;
-  reading: Reading;
-  /** Responses that came while a commit was awaited. */
-  deferred: Response[];
-}
+type Results = (record: LogRecord) => Iterable<Message> | Promise<Iterable<Message>>;
+type Use = "loop" | "poll" | "transform";
 
 /**
  * Records to iterate over, once, through the failures of brokers.
@@ -52,252 +21,247 @@ interface Session {
  * which you leave the loop, by `break` or an error, is delivered again.
  */
 export class Subscription implements AsyncIterable<LogRecord> {
-  readonly #connection: Connection;
-  readonly #topics: string[];
+  /**
+   * How the records are read. Undefined until reading begins.
+   * @internal
+   */
+  use?: Use;
+  readonly #reader: Reader;
   readonly #options: SubscribeOptions;
-  readonly #retries: Retries;
-  readonly #onEnd: () => void;
-  readonly #changes = new TopicChanges();
-  #positions: readonly Position[];
-  #session?: Session;
-  #current: Position[] = [];
-  #commitDue = 0;
-  #turnDue = 0;
-  #isTransactional = false;
-  #hasMissedTopic = false;
-  #hasBegun = false;
-  #isStopped = false;
+  readonly #ended: Promise<void>;
+  #onEnd = () => {};
+  #leaving?: Promise<void>;
+  #polling?: Promise<LogRecord[]>;
+  /** Limits batches to what the application handles within `#batchMs`. */
+  #batchSize = Infinity;
+  /** Half the poll interval, so that a batch that is slower than the one before still ends in time. */
+  #batchMs: number;
+  #taken = { count: 0, at: 0 };
+  #idleSince?: number;
+  #isDraining = false;
 
   /** @internal */
   constructor(connection: Connection, topics: string[], options: SubscribeOptions, onEnd: () => void) {
-    if (!((options.start ?? "earliest") in RESETS)) throw new TypeError("start is earliest, latest or error");
-    this.#connection = connection;
-    this.#topics = topics;
+    checkOptions(options);
+    this.#reader = new Reader(connection, topics, options);
     this.#options = options;
-    this.#positions = options.positions ?? [];
-    this.#retries = new Retries(connection.warn);
-    this.#onEnd = onEnd;
+    this.#batchMs = pollIntervalMs(options) / 2;
+    this.#ended = new Promise<void>((resolve) => (this.#onEnd = resolve)).then(onEnd);
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<LogRecord, void> {
-    for await (const [record] of this.batches(1)) yield record;
+  [Symbol.asyncIterator](): AsyncGenerator<LogRecord, void> {
+    return this.#loop(1, (records) => records[0]);
   }
 
   /** Iterates over arrays of records. An array counts as handled when you ask for the next one. */
-  async *batches(maxRecords = 500): AsyncGenerator<LogRecord[], void> {
-    for await (const records of this.#read(maxRecords)) {
-      this.#current = records.map(after);
-      yield records;
-      this.#markHandled();
+  batches(maxRecords = 500): AsyncGenerator<LogRecord[], void> {
+    return this.#loop(maxRecords, (records) => records);
+  }
+
+  /**
+   * Returns the next records, or none after the timeout. They count as handled at the next poll or commit. Call
+   * {@link close} when you are done, unless {@link hasEnded} is true.
+   */
+  async poll(timeoutMs: number, maxRecords = 500): Promise<LogRecord[]> {
+    const deadline = performance.now() + checkedMs("timeoutMs", timeoutMs, 0, Infinity);
+    if (this.#polling) throw new Error("another poll of this subscription is still running");
+    this.#begin("poll", maxRecords);
+    this.#reader.markHandled();
+    try {
+      const records = await (this.#polling = this.#next(maxRecords, deadline));
+      // The turn keeps a loop that ignores the end from blocking the process.
+      if (records.length === 0 && this.#isOver) await this.#leave().then(() => nextTurn());
+      return records;
+    } catch (error) {
+      await this.#leave();
+      throw error;
+    } finally {
+      this.#polling = undefined;
     }
+  }
+
+  /** True once no more records will come, for example after `stop()` or with `untilEnd`. */
+  get hasEnded(): boolean {
+    return this.#leaving !== undefined;
   }
 
   /**
    * Writes the function's messages for each record exactly once, until {@link stop} is called.
    *
-   * The results of up to `maxRecords` records and their offsets are one transaction. A slow function gets only as many
-   * as it handles in about a second. After a failure the function is called again for these records. Each running
-   * process needs its own `transactionalId`.
+   * The results of up to `maxRecords` records and their offsets are one transaction. A transaction ends earlier at the
+   * broker's limits, and a slow function gets only as many records as it handles in about a second. After a failure the
+   * function is called again for these records. Each running process needs its own `transactionalId`.
    */
-  async transform(
-    transactionalId: string,
-    results: (record: LogRecord) => Iterable<Message> | Promise<Iterable<Message>>,
-    maxRecords = 500,
-  ): Promise<void> {
-    const { group } = this.#options;
-    if (!group) throw new TypeError("transform needs a group");
-    this.#isTransactional = true;
-    let count = 1;
-    for await (const batch of this.#read(maxRecords, () => count)) {
-      const commits = lastOfEach(batch.map(after));
-      const records = [];
-      const began = performance.now();
-      for (const record of batch) records.push(...[...(await results(record))].map(toWire));
-      count = recordsPerTransaction(count, batch.length, performance.now() - began);
-      await this.#transact({ transactionalId, group, commits, records });
-    }
+  async transform(transactionalId: string, results: Results, maxRecords = 500): Promise<void> {
+    if (!this.#options.group) throw new TypeError("transform needs a group");
+    this.#begin("transform", maxRecords);
+    this.#reader.isTransactional = true;
+    this.#batchSize = 1;
+    this.#batchMs = Math.min(this.#batchMs, TRANSFORM_MS);
+    await runAsHandler(async () => {
+      try {
+        for (let batch = await this.#next(maxRecords); batch.length > 0; batch = await this.#next(maxRecords)) {
+          await this.#transformBatch(transactionalId, results, batch);
+        }
+      } finally {
+        await this.#leave();
+      }
+    });
   }
 
   /** Commits now, including the current record, and waits for the broker. */
   async commit(): Promise<void> {
-    if (!this.#options.group || !this.#session) throw new Error("commit needs a group, and is called inside the loop");
-    this.#markHandled();
-    await this.#awaitCommits(this.#session);
+    // A loop of polls may commit after its last poll, which has returned nothing.
+    if (this.use === "poll" && this.#reader.hasLeft && this.#taken.count === 0) return;
+    if (!this.#options.group || !this.use || this.#reader.hasLeft) throw new Error("commit needs a group, and is called inside the loop");
+    // Only transactions commit the records of transform.
+    if (this.use === "transform") return;
+    await this.#reader.commit();
+    if (this.#isDraining && this.use === "poll" && !this.#polling && !this.hasEnded) await this.#leave();
+  }
+
+  /** The partitions that this subscription reads now. */
+  assignment(): TopicPartition[] {
+    return this.#reader.assignment.list();
+  }
+
+  /** Continues at this offset in an assigned partition. A seek commits nothing, not even the partition's current record. */
+  seek(topic: string, partition: number, offset: number): void {
+    if (!Number.isSafeInteger(offset) || offset < 0) throw new RangeError(`offset ${offset} is no whole number from 0`);
+    this.#seek([{ topic, partition }], { offset });
+  }
+
+  /** Continues at the oldest record, by default in all assigned partitions. */
+  seekToBeginning(partitions: readonly TopicPartition[] = this.assignment()): void {
+    this.#seek(partitions, { end: "OFFSET_RESET_EARLIEST" });
+  }
+
+  /** Continues after the newest record, by default in all assigned partitions. */
+  seekToEnd(partitions: readonly TopicPartition[] = this.assignment()): void {
+    this.#seek(partitions, { end: "OFFSET_RESET_LATEST" });
+  }
+
+  /** Continues at the first record at or after a time, or at the end if there is none. A number is milliseconds since 1970. */
+  seekToTime(time: Date | number, partitions: readonly TopicPartition[] = this.assignment()): void {
+    const timestampMs = Math.floor(Number(time));
+    if (!Number.isSafeInteger(timestampMs) || timestampMs < 0) throw new RangeError(`${time} is no time since 1970`);
+    this.#seek(partitions, { timestampMs });
+  }
+
+  /** Delivers no records of these partitions, by default of all, until they are resumed or the group assigns them again. */
+  pause(partitions: readonly TopicPartition[] = this.assignment()): void {
+    this.#reader.pause(partitions);
+  }
+
+  /** Ends the pause of these partitions, by default of all. */
+  resume(partitions: readonly TopicPartition[] = this.assignment()): void {
+    this.#reader.resume(partitions);
   }
 
   /** Ends the loop after the current record, which is committed. */
   stop(): void {
-    this.#isStopped = true;
-    this.#session?.stream.wake();
+    this.#reader.stop();
   }
 
-  async *#read(count: number, limit = () => count): AsyncGenerator<LogRecord[], void> {
-    if (!(count >= 1)) throw new RangeError(`maxRecords ${count} is below 1`);
-    if (this.#hasBegun) throw new Error("a subscription is read only once; subscribe again");
-    this.#hasBegun = true;
+  /**
+   * Ends reading by {@link poll}: commits what was handled, and leaves the group. The records of the last poll are not
+   * committed, unless you call {@link commit} first. A loop is only stopped, and then ends by itself.
+   */
+  async close(): Promise<void> {
+    this.stop();
+    // After a callback, the poll that runs it leaves the group.
+    if (this.use !== "poll" || this.#reader.isInCallback) return;
+    // The caller of poll gets its failure.
+    await this.#polling?.catch(() => {});
+    await this.#leave();
+  }
+
+  /**
+   * Stops, and waits until the application has handled the current records and the group is left.
+   * @internal
+   */
+  drain(): Promise<void> {
+    this.#isDraining = true;
+    this.stop();
+    if (this.use === "poll" && !this.#polling && !this.#reader.hasUnhandled) return this.#leave();
+    return this.#ended;
+  }
+
+  async *#loop<Item>(maxRecords: number, itemOf: (records: LogRecord[]) => Item): AsyncGenerator<Item, void> {
+    this.#begin("loop", maxRecords);
     try {
-      while (!this.#isStopped && !this.#options.signal?.aborted) {
-        const records = await this.#poll(Math.min(count, limit()));
-        if (records.length > 0) yield records;
+      for (let records = await this.#next(maxRecords); records.length > 0; records = await this.#next(maxRecords)) {
+        yield itemOf(records);
+        this.#reader.markHandled();
       }
     } finally {
       await this.#leave();
-      this.#onEnd();
     }
   }
 
-  /** The next records, or none after a short wait. */
-  async #poll(count: number): Promise<LogRecord[]> {
-    try {
-      if (performance.now() >= this.#turnDue) {
-        // A loop that never waits would keep commits, revocations and signals from being seen.
-        await nextTurn();
-        this.#turnDue = performance.now() + TURN_MS;
+  #begin(use: Use, maxRecords: number): void {
+    if (!(maxRecords >= 1)) throw new RangeError(`maxRecords ${maxRecords} is below 1`);
+    if (this.use && !(use === "poll" && this.use === "poll")) throw new Error("a subscription is read only once; subscribe again");
+    this.use = use;
+  }
+
+  get #isOver(): boolean {
+    return this.#reader.isStopped || this.#options.signal?.aborted === true;
+  }
+
+  /** Returns no records at the deadline, or if the subscription is over. */
+  async #next(maxRecords: number, deadline = Infinity): Promise<LogRecord[]> {
+    let now = performance.now();
+    this.#adjustBatchSize(now);
+    const idleAt = (this.#idleSince ??= now) + (this.#options.idleTimeoutMs ?? Infinity);
+    while (!this.#isOver) {
+      const records = await this.#reader.take(Math.min(maxRecords, this.#batchSize), now, Math.min(deadline, idleAt));
+      now = performance.now();
+      if (records.length > 0) {
+        this.#taken = { count: records.length, at: now };
+        this.#idleSince = undefined;
+        return records;
       }
-      const session = this.#session ?? (await this.#connect());
-      this.#receive(session);
-      if (performance.now() >= this.#commitDue) {
-        session.reading.commit();
-        this.#commitDue = performance.now() + COMMIT_INTERVAL_MS;
-      }
-      const records = session.reading.take(count, performance.now());
-      if (records.length === 0) await session.stream.changed(4 * TURN_MS);
-      return records;
-    } catch (error) {
-      await this.#recover(known(error), []);
-      return [];
+      if (this.#reader.isAtEnd || now >= idleAt) this.stop();
+      if (now >= deadline) break;
     }
+    return [];
   }
 
-  async #connect(): Promise<Session> {
-    const { group, pattern, start = "earliest", uncommitted, bufferBytes, releaseTimeoutMs } = this.#options;
-    const link = this.#connection.open();
-    const stream = link.stream(logService.Subscribe);
-    const credit = bufferBytes === undefined ? new GrowingCredit() : undefined;
-    const reading = new Reading((request) => stream.send(request), Boolean(group), this.#connection.warn, credit);
-    this.#session = { link, stream, reading, deferred: [] };
-    if (!group) await this.#updatePositions(link);
-    stream.send({
-      start: {
-        topics: this.#topics,
-        group,
-        topicPattern: pattern,
-        offsetReset: RESETS[start],
-        warnings: true,
-        resolvePositions: start === "latest",
-        positions: [...this.#positions],
-        topicIds: this.#changes.firstIds(),
-        isolation: uncommitted ? "ISOLATION_LEVEL_UNCOMMITTED" : "ISOLATION_LEVEL_COMMITTED",
-        creditBytes: bufferBytes ?? INITIAL_BYTES,
-        releaseTimeoutMs: group ? (releaseTimeoutMs ?? 30_000) : 0,
-        transactional: this.#isTransactional,
-      },
-    });
-    return this.#session;
+  /** A batch that outlasts the poll interval is delivered again, and at the same size it would never be committed. */
+  #adjustBatchSize(now: number): void {
+    const { count, at } = this.#taken;
+    if (count > 0) this.#batchSize = nextBatchSize(this.#batchSize, count, now - at, this.#batchMs);
+    this.#taken.count = 0;
   }
 
-  /** Begins added partitions at their start, as an unbroken stream would. */
-  async #updatePositions(link: Link): Promise<void> {
-    const names = [...new Set([...this.#topics, ...this.#positions.map(({ topic }) => topic)])];
-    const { topics } = await link.call(metadataService.DescribeTopics, { names }, PROBE_TIMEOUT_MS);
-    const added = this.#changes.addedPartitions(topics).filter(({ topic }) => this.#topics.includes(topic));
-    this.#positions = lastOfEach([...added, ...this.#positions]);
-  }
-
-  /** Takes in all responses that are there, so that a revocation does not wait behind buffered records. */
-  #receive({ link, stream, reading, deferred }: Session): void {
-    const next = () => deferred.shift() ?? stream.poll();
-    for (let response = next(); response; response = next()) {
-      this.#retries.succeeded();
-      reading.onResponse(response);
-      if (this.#options.start === "latest" && response.assigned.length > 0) {
-        // Without a commit, the next stream would begin at a later end of the log.
-        for (const position of response.assigned) if (position.offset >= 0) reading.advance(position);
-        reading.commit();
-      }
+  async #transformBatch(transactionalId: string, results: Results, batch: LogRecord[]): Promise<void> {
+    const reader = this.#reader;
+    const request = { transactionalId, group: this.#options.group };
+    const builder = new TransactionBuilder();
+    for (const record of batch) {
+      const full = builder.add(record, [...(await results(record))].map(toWire));
+      if (full && !(await reader.transact({ ...request, ...full }))) return;
+      if (this.#isOver || reader.isBroken) break;
+      reader.showProgress(performance.now());
     }
-    if (stream.hasEnded) throw new LograftError("UNAVAILABLE", `${link.address} ended the stream`);
+    // The time of the last transaction does not count, or a long link would shrink the batches to one record.
+    this.#adjustBatchSize(performance.now());
+    await reader.transact({ ...request, ...builder.finish() });
+    reader.dropCurrent();
   }
 
-  #markHandled(): void {
-    for (const position of this.#current.splice(0)) this.#session?.reading.advance(position);
+  #seek(partitions: readonly TopicPartition[], target: Omit<Seek, keyof TopicPartition>): void {
+    if (this.use === "transform") throw new Error("transform cannot seek, because it would write results twice or skip records");
+    this.#reader.seek(partitions.map(({ topic, partition }) => ({ topic, partition, ...target })));
   }
 
-  async #awaitCommits({ stream, reading, deferred }: Session): Promise<void> {
-    reading.commitFailure = undefined;
-    reading.commit();
-    const deadline = performance.now() + COMMIT_TIMEOUT_MS;
-    while (reading.unansweredCommits > 0) {
-      if (performance.now() > deadline || stream.hasEnded) {
-        throw new LograftError("REQUEST_TIMED_OUT", "the commit was not answered");
-      }
-      await stream.changed(COMMIT_INTERVAL_MS);
-      const response = stream.poll();
-      if (response) {
-        // The application still works on a record, so no partition may be released yet.
-        deferred.push({ ...response, committed: [] });
-        reading.onCommitted(response.committed);
-      }
-    }
-    if (reading.commitFailure) throw reading.commitFailure;
+  #leave(): Promise<void> {
+    this.stop();
+    // The callback onRevoke runs only after the promise is stored, because it may call back into the subscription.
+    this.#leaving ??= Promise.resolve()
+      .then(() => this.#reader.leave())
+      .finally(this.#onEnd);
+    return this.#leaving;
   }
-
-  async #transact(request: TransactRequest): Promise<void> {
-    const session = this.#session as Session;
-    try {
-      // The commit of a start position must not overtake the transaction.
-      await this.#awaitCommits(session);
-      await transact(session.link, { ...request, membership: session.reading.membership });
-      this.#hasMissedTopic = false;
-    } catch (error) {
-      const failure = known(error);
-      // The next stream has no records of a deleted topic. So if a topic is missing again, it is one of the results.
-      const retriedOnce: string[] = this.#hasMissedTopic ? [] : MISSING;
-      this.#hasMissedTopic = MISSING.includes(failure.code);
-      // The next stream begins after the last transaction that was committed.
-      await this.#recover(failure, [...FENCED, "TRANSACTION_ABORTED", ...retriedOnce]);
-    }
-  }
-
-  async #recover(error: LograftError, alsoRetried: string[]): Promise<void> {
-    const session = this.#session;
-    this.#session = undefined;
-    if (session) {
-      if (error.retriable) this.#connection.avoid(session.link);
-      if (!this.#options.group) this.#positions = lastOfEach([...this.#positions, ...session.reading.positions.values()]);
-      session.link.close();
-    }
-    if (!this.#retries.allows(error) && !alsoRetried.includes(error.code)) throw error;
-    await this.#retries.pause("reading", error);
-  }
-
-  /** Commits what was handled, and leaves the group. */
-  async #leave(): Promise<void> {
-    if (!this.#session) return;
-    const { link, stream, reading } = this.#session;
-    this.#session = undefined;
-    try {
-      reading.commit();
-      stream.finish();
-      const deadline = performance.now() + CLOSE_TIMEOUT_MS;
-      while (this.#options.group && !stream.hasEnded) {
-        if (performance.now() > deadline) throw new LograftError("REQUEST_TIMED_OUT", "the broker did not answer");
-        await stream.changed(COMMIT_INTERVAL_MS);
-        reading.onCommitted(stream.poll()?.committed ?? []);
-      }
-    } catch (error) {
-      this.#connection.warn(`the last offsets may not be committed: ${known(error).message}`);
-    } finally {
-      link.close();
-    }
-  }
-}
-
-/**
- * Keeps transactions short, because partitions are released only between them. A member that releases too late is fenced
- * and joins again, which would make the next member release too late. The count grows only step by step, because a few
- * fast records say little about the next ones.
- */
-export function recordsPerTransaction(before: number, handled: number, elapsedMs: number): number {
-  return Math.max(1, Math.min(Math.max(before, 2 * handled), Math.floor((handled * TRANSFORM_MS) / elapsedMs)));
 }

@@ -4,6 +4,7 @@ import { known, LograftError, ofFailure } from "./errors";
 import type { WorkDelivery__Output } from "./generated/lograft/v1/WorkDelivery";
 import type { WorkRequest, _lograft_v1_WorkRequest_Settle as Settle } from "./generated/lograft/v1/WorkRequest";
 import type { WorkResponse__Output } from "./generated/lograft/v1/WorkResponse";
+import { runAsHandler } from "./handler-scope";
 import { fromWire, type LogRecord } from "./records";
 import type { QueuedStream } from "./stream";
 
@@ -13,6 +14,15 @@ const REASON_LENGTH = 200;
 const NO_GENERATOR = "the handler is a generator, whose body would not run; use a function or an async function";
 
 type Stream = QueuedStream<WorkRequest, WorkResponse__Output>;
+
+/** One call of {@link Worker.process}. Its handlers outlive the stream that delivered their records. */
+interface Run {
+  handler: Handler;
+  concurrency: number;
+  running: Set<Promise<void>>;
+  /** The stream that gets the credit of a handler that ends. */
+  stream?: Stream;
+}
 
 /** A record of a queue. */
 export interface Delivery {
@@ -42,7 +52,7 @@ export class Worker {
   readonly #start: NonNullable<WorkRequest["start"]>;
   readonly #retries: Retries;
   readonly #onEnd: () => void;
-  #stream?: Stream;
+  readonly #runs = new Map<Run, Promise<void>>();
   #isStopped = false;
   #fault?: TypeError;
 
@@ -65,30 +75,52 @@ export class Worker {
     if (typeof handler !== "function") throw new TypeError("the handler is no function");
     if (types.isGeneratorFunction(handler)) throw new TypeError(NO_GENERATOR);
     this.#start.renewManually = !renew;
+    const run: Run = { handler, concurrency, running: new Set() };
+    const ended = this.#work(run);
+    this.#runs.set(run, ended);
     try {
-      while (!this.#isStopped) await this.#connect(handler, concurrency);
-      if (this.#fault) throw this.#fault;
+      await ended;
     } finally {
-      this.#onEnd();
+      this.#runs.delete(run);
+      if (this.#runs.size === 0) this.#onEnd();
     }
   }
 
   /** Takes no more records. {@link process} ends once the running handlers have. */
   stop(): void {
     this.#isStopped = true;
-    this.#stream?.wake();
+    for (const { stream } of this.#runs.keys()) stream?.wake();
   }
 
-  async #connect(handler: Handler, concurrency: number): Promise<void> {
-    const link = this.#connection.open();
-    const running = new Set<Promise<void>>();
+  /**
+   * Stops, and returns what to wait for until the running handlers have ended and their records are settled.
+   * @internal
+   */
+  drain(): Array<Promise<void>> {
+    this.stop();
+    return [...this.#runs.values()];
+  }
+
+  async #work(run: Run): Promise<void> {
     try {
-      this.#stream = link.streamWithHeartbeats(logService.Work);
-      this.#stream.send({ start: this.#start, credit: concurrency });
-      await this.#serve(this.#stream, handler, running);
+      while (!this.#isStopped) await this.#connect(run);
     } catch (error) {
-      // These handlers must not overlap with those of the next stream.
-      await Promise.all(running);
+      if (run.running.size > 0) this.#connection.warn(`the worker ends after its running handlers: ${String(error)}`);
+      throw error;
+    } finally {
+      await Promise.all(run.running);
+    }
+    if (this.#fault) throw this.#fault;
+  }
+
+  async #connect(run: Run): Promise<void> {
+    const link = this.#connection.open();
+    try {
+      run.stream = link.streamWithHeartbeats(logService.Work);
+      run.stream.send({ start: this.#start, credit: run.concurrency - run.running.size });
+      await this.#serve(run.stream, run);
+    } catch (error) {
+      run.stream = undefined;
       if (!this.#retries.allows(known(error))) throw error;
       this.#connection.avoid(link);
       await this.#retries.pause("working", known(error));
@@ -97,20 +129,12 @@ export class Worker {
     }
   }
 
-  async #serve(stream: Stream, handler: Handler, running: Set<Promise<void>>): Promise<void> {
-    while (!this.#isStopped || running.size > 0) {
+  async #serve(stream: Stream, run: Run): Promise<void> {
+    while (!this.#isStopped || run.running.size > 0) {
       await stream.changed(WAIT_MS);
       for (const delivery of this.#receive(stream)) {
-        if (this.#isStopped) {
-          stream.send({ settle: [{ id: delivery.id, action: "WORK_ACTION_UNTRIED" }] });
-          continue;
-        }
-        const run: Promise<void> = this.#outcome(handler, delivery).then((settle) => {
-          stream.send({ settle: [{ ...settle, id: delivery.id }], credit: this.#isStopped ? 0 : 1 });
-          running.delete(run);
-          stream.wake();
-        });
-        running.add(run);
+        if (this.#isStopped) stream.send({ settle: [{ id: delivery.id, action: "WORK_ACTION_UNTRIED" }] });
+        else if (!stream.failure) this.#begin(delivery, stream, run);
       }
       if (stream.hasEnded) throw new LograftError("UNAVAILABLE", "the broker ended the stream");
     }
@@ -119,6 +143,22 @@ export class Worker {
       if (performance.now() > deadline) throw new LograftError("REQUEST_TIMED_OUT", "the last settlements were not answered");
       await stream.changed(WAIT_MS);
     }
+  }
+
+  #begin(delivery: WorkDelivery__Output, stream: Stream, run: Run): void {
+    const handling: Promise<void> = this.#outcome(run.handler, delivery).then((settle) => {
+      const credit = this.#isStopped ? 0 : 1;
+      run.running.delete(handling);
+      if (run.stream === stream) {
+        stream.send({ settle: [{ ...settle, id: delivery.id }], credit });
+      } else {
+        const { topic, partition, offset } = delivery.record ?? {};
+        this.#connection.warn(`${topic}-${partition}@${offset} is delivered again, because its stream ended before its handler`);
+        if (credit > 0) run.stream?.send({ credit });
+      }
+      run.stream?.wake();
+    });
+    run.running.add(handling);
   }
 
   #receive(stream: Stream): WorkDelivery__Output[] {
@@ -135,7 +175,7 @@ export class Worker {
   async #outcome(handler: Handler, delivery: WorkDelivery__Output): Promise<Settle> {
     const record = fromWire(delivery.record as NonNullable<typeof delivery.record>);
     try {
-      if (!types.isGeneratorObject(await handler({ record, attempt: delivery.attempt }))) return { action: "WORK_ACTION_ACK" };
+      if (!types.isGeneratorObject(await runAsHandler(() => handler({ record, attempt: delivery.attempt })))) return { action: "WORK_ACTION_ACK" };
       this.#fault = new TypeError(NO_GENERATOR);
       this.stop();
       return { action: "WORK_ACTION_UNTRIED" };

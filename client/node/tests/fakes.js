@@ -23,11 +23,22 @@ exports.scriptedConnection = (...scripts) => {
     call.end = () => setImmediate(() => call.emit("end") && call.emit("status", { code: status.OK }));
     const stream = () => new QueuedStream(call, "broker:7400");
     const describe = async (_, { names }) => ({ topics: names.map((name) => exports.described(name, 1)) });
-    return { requests, call: describe, address: "broker:7400", stream, streamWithHeartbeats: stream, close() {} };
+    return { requests, broker, call: describe, address: "broker:7400", stream, streamWithHeartbeats: stream, close() {} };
   });
   const unopened = [...links];
   const avoided = [];
-  return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warn() {} };
+  const warnings = [];
+  return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warnings, warn: (message) => warnings.push(message), sessionTimeoutMs: 30_000 };
+};
+
+/** A response of a Subscribe stream. */
+exports.response = (fields) => ({ records: [], assigned: [], revoked: [], committed: [], lost: [], sought: [], atEnd: false, ...fields });
+
+/** Waits for something that takes only a few turns of the event loop, or a short pause before a retry. */
+exports.until = async (condition) => {
+  for (const deadline = Date.now() + 5_000; !condition(); await new Promise((resolve) => setTimeout(resolve, 1))) {
+    if (Date.now() > deadline) throw new Error(`never true: ${condition}`);
+  }
 };
 
 /** Encodes the google.rpc.Status with which a broker ends a call. */

@@ -1,17 +1,17 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
+const { nextBatchSize } = require("../dist/batch-sizes");
 const { GrowingCredit } = require("../dist/credit");
 const { LograftError } = require("../dist/errors");
 const { Reading } = require("../dist/reading");
-const { recordsPerTransaction, Subscription } = require("../dist/subscription");
-const { described, scriptedConnection } = require("./fakes");
+const { Subscription } = require("../dist/subscription");
+const { described, response, scriptedConnection } = require("./fakes");
 
 const PARTITION = { topic: "orders", partition: 0 };
 const at = (offset) => ({ ...PARTITION, offset });
 const commit = (offset) => ({ commit: { positions: [at(offset)] } });
-const response = (fields) => ({ records: [], assigned: [], revoked: [], committed: [], lost: [], ...fields });
 const records = (offsets, partition = 0) =>
-  response({ records: offsets.map((offset) => ({ ...at(offset), partition, headers: [] })), creditUsed: 77 });
+  response({ records: offsets.map((offset) => ({ ...at(offset), partition, headers: [] })), creditUsed: 77, started: true });
 const sends = (answer) => (request, broker) => request.start && broker.answer(answer);
 const diesAtTheCredit = (request, broker) => (request.start ? broker.answer(records([0, 1])) : broker.die());
 
@@ -76,7 +76,7 @@ test("a revoked partition is committed and released, and its credit goes back", 
   reading.take(1);
   reading.advance(at(1));
 
-  reading.onResponse(response({ revoked: [PARTITION] }));
+  reading.release([PARTITION]);
 
   assert.equal(reading.take(9)[0].offset, 5);
   assert.deepEqual(sent, [commit(1), { release: { partitions: [PARTITION] } }, { creditBytes: 77 }]);
@@ -85,7 +85,7 @@ test("a revoked partition is committed and released, and its credit goes back", 
 test("a lost partition is not committed", () => {
   const { sent, reading } = inGroup();
   reading.advance(at(1));
-  reading.onResponse(response({ lost: [PARTITION] }));
+  reading.lose([PARTITION]);
   reading.commit();
 
   assert.deepEqual(sent, []);
@@ -182,7 +182,7 @@ test("transform grows step by step to maxRecords for a fast function", async (co
 });
 
 test("a short and fast batch does not shrink the next transaction", () => {
-  assert.equal(recordsPerTransaction(500, 1, 1), 500);
+  assert.equal(nextBatchSize(500, 1, 1, 1000), 500);
 });
 
 test("transform goes on after one of its topics is deleted", async () => {

@@ -4,7 +4,7 @@ const { Server, ServerCredentials, status } = require("@grpc/grpc-js");
 const { Link, logService } = require("../dist/connection");
 const { toWire } = require("../dist/records");
 const { Retry, Worker } = require("../dist/worker");
-const { scriptedConnection } = require("./fakes");
+const { scriptedConnection, until } = require("./fakes");
 
 /** Delivers one record, and stops the worker once that is settled. */
 function work(handler, options) {
@@ -48,6 +48,36 @@ test("a worker may do without renewals", async () => {
   assert.equal(requests[0].start.renewManually, true);
 });
 
+test("after a broken stream, free slots take records while a long handler still runs", async () => {
+  const delivers = (offset) => (request, broker) =>
+    request.start && broker.answer({ settled: [], deliveries: [{ id: 1, record: { offset, headers: [] } }] });
+  const connection = scriptedConnection(delivers(0), delivers(1));
+  const [first, second] = connection.links;
+  const worker = new Worker(connection, "billing", [], () => {});
+  let endLongJob;
+  const ended = worker.process(({ record }) => record.offset === 0 && new Promise((resolve) => (endLongJob = resolve)), { concurrency: 3 });
+  try {
+    await until(() => endLongJob);
+    first.broker.die();
+    await until(() => second.requests.length === 2);
+    assert.match(connection.warnings[0], /the broker is gone/);
+    endLongJob();
+    await until(() => second.requests.length === 3);
+  } finally {
+    worker.stop();
+    endLongJob();
+    await ended;
+  }
+
+  assert.deepEqual(second.requests.map(({ credit, settle }) => [credit, settle?.length]), [[2, undefined], [1, 1], [1, undefined]]);
+});
+
+test("times may have fractions", () => {
+  const { timestampMs, deliverAtMs } = toWire({ topic: "t", value: "a", timestampMs: 5.7, deliverAtMs: 1e12 + 0.2 }).record;
+  assert.deepEqual([timestampMs, deliverAtMs], [5, 1e12 + 1]);
+  assert.throws(() => toWire({ topic: "t", value: "a", timestampMs: NaN }), TypeError);
+});
+
 test("a delivery time in seconds is refused", () => {
   assert.throws(() => toWire({ topic: "t", value: "a", deliverAtMs: 1798594831 }), /not seconds/);
 });
@@ -81,5 +111,5 @@ test("a stream on its own thread promises heartbeats, and passes on responses an
 
   assert.deepEqual(await answers(7), [7]);
   await assert.rejects(answers(-1), { code: "UNAUTHENTICATED" });
-  assert.deepEqual(promises, ["true", "true"]);
+  assert.deepEqual(promises, ["30000", "30000"]);
 });

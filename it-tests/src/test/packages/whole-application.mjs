@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect, Reject } from "@lograft/client";
+import { connect, DEFAULT_TIMEOUTS, Reject } from "@lograft/client";
 
 // More than publishAll takes at once.
 const COUNT = 25_000;
@@ -60,5 +60,81 @@ await plain.process(() => plain.stop());
 const { settings } = await admin.describeQueue("js-plain");
 const different = Object.keys(settings).filter((key) => settings[key] !== queue.settings[key]);
 assert.deepEqual(different.sort(), ["errors.deadletterqueue.topic.name", "share.order"]);
+
+// A named producer writes each sequence once, also after a restart of its process.
+await admin.createTopic("js-rows", { partitions: 1 });
+const START_MS = Date.now() - 60_000;
+const rows = Array.from({ length: 10 }, (_, i) => ({ topic: "js-rows", value: String(i), timestampMs: START_MS + 1000 * i + 0.5, sequence: 2 * i + 1 }));
+for (const isRepeat of [false, true]) {
+  const relay = cluster.namedProducer("js-relay");
+  const written = await Promise.all(rows.map((row) => relay.publish(row)));
+  assert.deepEqual(written.map(({ duplicate }) => duplicate), Array(10).fill(isRepeat));
+  await relay.close();
+}
+assert.deepEqual(await cluster.lastSequences("js-relay", "js-rows"), [19]);
+
+async function offsetsOf(subscription, onRecord = () => {}) {
+  const offsets = [];
+  for await (const { offset } of subscription) await onRecord(offsets.push(offset));
+  return offsets;
+}
+assert.deepEqual(await offsetsOf(cluster.subscribe(["js-rows"], { start: new Date(START_MS + 7000), untilEnd: true })), [7, 8, 9]);
+assert.deepEqual(await offsetsOf(cluster.subscribe("js-rows", { start: "latest", idleTimeoutMs: 500 })), []);
+
+const events = [];
+const seeking = cluster.subscribe("js-rows", {
+  group: "js-seeking",
+  untilEnd: true,
+  maxPollIntervalMs: DEFAULT_TIMEOUTS.maxPollIntervalMs / 2,
+  onAssign: ([{ topic, partition }]) => seeking.seek(topic, partition, 4),
+  onRevoke: async (partitions) => events.push(partitions, await seeking.commit()),
+});
+const moves = [() => seeking.seekToBeginning(), () => seeking.seekToTime(START_MS + 8000), () => {}, () => seeking.seekToEnd()];
+assert.deepEqual(await offsetsOf(seeking, (count) => moves[count - 1]()), [4, 0, 8, 9]);
+assert.deepEqual(events, [[{ topic: "js-rows", partition: 0 }], undefined]);
+
+await admin.setGroupOffsets("js-polling", [{ topic: "js-rows", partition: 0, offset: 5 }]);
+const polling = cluster.subscribe("js-rows", { group: "js-polling" });
+const polled = async (timeoutMs) => (await polling.poll(timeoutMs, 1)).map(({ offset }) => offset);
+assert.deepEqual([await polled(60_000), polling.assignment()], [[5], [{ topic: "js-rows", partition: 0 }]]);
+polling.pause();
+assert.deepEqual(await polled(300), []);
+polling.resume();
+assert.deepEqual(await polled(60_000), [6]);
+await polling.close();
+assert.equal((await admin.describeGroup("js-polling")).offsets[0].committed, 6);
+
+// The results of these records are more than one transaction takes.
+await admin.createTopic("js-lines", { partitions: 1 });
+const lines = Array(3_000).fill({ topic: "js-lines", value: "a line" });
+await cluster.subscribe("js-rows", { group: "js-split", untilEnd: true }).transform("js-split", () => lines);
+assert.equal((await offsetsOf(cluster.subscribe("js-lines", { untilEnd: true }))).length, 30_000);
+
+await admin.alterTopic("js-lines", { "retention.ms": 7_200_000, "retention.bytes": 1 << 30 });
+await admin.alterTopic("js-lines", { "retention.bytes": null });
+await admin.addPartitions("js-lines", 3);
+const { partitions, configs } = await admin.describeTopic("js-lines");
+assert.deepEqual([partitions.length, configs["retention.ms"], configs["retention.bytes"]], [3, "7200000", undefined]);
+const listed = async () => [
+  (await admin.listTopics()).includes("js-lines"),
+  (await admin.listGroups()).includes("js-polling"),
+  (await admin.listQueues()).includes("js-unused"),
+];
+await admin.createQueue("js-unused", "js-rows");
+assert.deepEqual(await listed(), [true, true, true]);
+await Promise.all([admin.deleteTopic("js-lines"), admin.deleteGroup("js-polling"), admin.deleteQueue("js-unused")]);
+assert.deepEqual(await listed(), [false, false, false]);
+await assert.rejects(admin.deleteTopic("js-lines"), { code: "UNKNOWN_TOPIC" });
+
+// A handler that runs while the cluster is closed can still publish.
+let result;
+await new Promise((begun) =>
+  cluster.queue("js-closing", "js-rows").process(async () => {
+    begun();
+    await sleep(200);
+    result = await cluster.publish({ topic: "js-jobs", value: "a result" });
+  }),
+);
 await cluster.close();
+assert.equal(result.offset, 2);
 console.log("passed");

@@ -1,0 +1,286 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { Assignment, type Seek } from "./assignment";
+import { type Connection, type Link, metadataService, PROBE_TIMEOUT_MS, Retries } from "./connection";
+import { GrowingCredit } from "./credit";
+import { known, LograftError } from "./errors";
+import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
+import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
+import { runAsHandler } from "./handler-scope";
+import { after, FENCED, lastOfEach, MISSING, Reading } from "./reading";
+import { type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
+import { optionForNewBrokers, pollIntervalMs, type RebalanceCallback, type SubscribeOptions, startOf } from "./subscribe-options";
+import { SubscribeStream } from "./subscribe-stream";
+import { TopicChanges } from "./topic-changes";
+import { transact } from "./transactions";
+
+const TURN_MS = 50;
+const WAIT_MS = 200;
+const PROGRESS_MS_MAX = 1_000;
+// Brokers up to version 0.6.0 know no poll interval, and would wait for only 5 seconds.
+const OLD_RELEASE_TIMEOUT_MS = 30_000;
+
+/** Takes the records of a subscription from one stream after another, and runs the rebalance callbacks between them. */
+export class Reader {
+  assignment = new Assignment();
+  isTransactional = false;
+  isInCallback = false;
+  isStopped = false;
+  hasLeft = false;
+  readonly #retries: Retries;
+  readonly #changes = new TopicChanges();
+  readonly #progressMs: number;
+  #positions: readonly Position[];
+  #stream?: SubscribeStream;
+  /** The ends of the records that the application has taken, and not yet handled. */
+  #current: Position[] = [];
+  #progressDue = 0;
+  #turnDue = 0;
+  #hasMissedTopic = false;
+  /** Whether the last broker that answered had version 0.6.0 or older. */
+  #isBrokerOld = false;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly topics: string[],
+    private readonly options: SubscribeOptions,
+  ) {
+    this.#positions = options.positions ?? [];
+    this.#retries = new Retries(connection.warn);
+    this.#progressMs = Math.min(PROGRESS_MS_MAX, pollIntervalMs(options) / 10);
+  }
+
+  get isAtEnd(): boolean {
+    return this.#stream?.reading.isAtEnd ?? false;
+  }
+
+  get hasUnhandled(): boolean {
+    return this.#current.length > 0;
+  }
+
+  /** True if the stream from which the current records came has failed. */
+  get isBroken(): boolean {
+    return !this.#stream || this.#stream.call.failure !== undefined;
+  }
+
+  /** The next records, or none after a short wait that ends at the deadline. */
+  async take(count: number, now: number, deadline: number): Promise<LogRecord[]> {
+    try {
+      if (now >= this.#turnDue) {
+        // A loop that never waits would keep commits, revocations and signals from being seen. Only the second turn is
+        // sure to read what came meanwhile.
+        await nextTurn();
+        await nextTurn();
+        this.#turnDue = performance.now() + TURN_MS;
+      }
+      const stream = this.#stream ?? (await this.#connect());
+      // All responses are taken in first, so that a revocation does not wait behind buffered records.
+      for (let response = stream.poll(); response; response = stream.poll()) {
+        if (stream.reading.isBrokerOld === undefined && !this.#accepts(stream, response)) return [];
+        await this.#onResponse(stream.reading, response);
+      }
+      this.showProgress(now);
+      // A callback may have stopped the subscription.
+      if (this.isStopped) return [];
+      const records = stream.reading.take(count, now);
+      this.#current = records.map(after);
+      if (records.length === 0 && !this.isAtEnd) await stream.call.changed(Math.max(0, Math.min(WAIT_MS, deadline - now)));
+      return records;
+    } catch (error) {
+      // A commit in a callback is fenced if the partitions were released too late.
+      await this.#recover(known(error), FENCED);
+      return [];
+    }
+  }
+
+  showProgress(now: number): void {
+    if (now < this.#progressDue) return;
+    this.#stream?.reading.showProgress();
+    this.#progressDue = now + this.#progressMs;
+  }
+
+  markHandled(): void {
+    for (const position of this.#current) this.#stream?.reading.advance(position);
+    this.#current = [];
+  }
+
+  async commit(): Promise<void> {
+    this.markHandled();
+    await this.#stream?.commit();
+  }
+
+  /** The current records of these partitions no longer count as handled, because the application may seek back to them. */
+  seek(targets: Seek[]): void {
+    this.assignment.require(targets);
+    const names = new Set(targets.map(nameOf));
+    this.#readingFor("seek").seek(targets);
+    this.#current = this.#current.filter((position) => !names.has(nameOf(position)));
+  }
+
+  pause(partitions: readonly TopicPartition[]): void {
+    this.#readingFor("pause").pause(this.assignment.require(partitions));
+  }
+
+  /** A partition that is no longer assigned needs no resuming, so that is no error. */
+  resume(partitions: readonly TopicPartition[]): void {
+    this.#readingFor("resume").resume(partitions);
+  }
+
+  /** Ends the wait of {@link take}, which returns no more records. */
+  stop(): void {
+    this.isStopped = true;
+    this.#stream?.call.wake();
+  }
+
+  /** Returns false if the transaction has failed. Reading then continues after the last one that was committed. */
+  async transact(request: TransactRequest): Promise<boolean> {
+    const stream = this.#stream as SubscribeStream;
+    try {
+      // The commit of a start position must not overtake the transaction.
+      await stream.commit();
+      if (stream.call.failure) throw stream.call.failure;
+      await transact(stream.link, { ...request, membership: stream.reading.membership });
+      this.#hasMissedTopic = false;
+      return true;
+    } catch (error) {
+      const failure = known(error);
+      // The next stream has no records of a deleted topic. So if a topic is missing again, it is one of the results.
+      const retriedOnce: string[] = this.#hasMissedTopic ? [] : MISSING;
+      this.#hasMissedTopic = MISSING.includes(failure.code);
+      await this.#recover(failure, [...FENCED, "TRANSACTION_ABORTED", ...retriedOnce]);
+      return false;
+    }
+  }
+
+  /** Forgets the current records, so that no commit includes them. */
+  dropCurrent(): void {
+    this.#current = [];
+  }
+
+  /** Commits what was handled, and leaves the group. */
+  async leave(): Promise<void> {
+    const stream = this.#stream;
+    const { group, onRevoke, onLost } = this.options;
+    this.dropCurrent();
+    try {
+      if (stream && group) await this.#notify(this.isBroken ? onLost : onRevoke, this.assignment.list());
+    } finally {
+      this.hasLeft = true;
+      this.#stream = undefined;
+      this.assignment = new Assignment();
+      try {
+        if (group) await stream?.leaveGroup();
+      } catch (error) {
+        this.connection.warn(`the last offsets may not be committed: ${known(error).message}`);
+      } finally {
+        stream?.close();
+      }
+    }
+  }
+
+  async #connect(): Promise<SubscribeStream> {
+    const { group, bufferBytes } = this.options;
+    const { warn } = this.connection;
+    const credit = bufferBytes === undefined ? new GrowingCredit() : undefined;
+    const stream = new SubscribeStream(this.connection.open(), (send) => new Reading(send, Boolean(group), warn, credit, this.assignment));
+    this.#stream = stream;
+    stream.call.onFailure = ({ message }) => {
+      if (this.hasUnhandled) warn(`the subscription's stream has ended while the application is handling records: ${message}`);
+    };
+    if (!group) await this.#updatePositions(stream.link);
+    const start = {
+      ...startOf(this.options),
+      ...(this.#isBrokerOld && this.#needsReleaseTimeout && { releaseTimeoutMs: OLD_RELEASE_TIMEOUT_MS }),
+      topics: this.topics,
+      positions: [...this.#positions],
+      topicIds: this.#changes.firstIds(),
+      transactional: this.isTransactional,
+    };
+    stream.call.send({ start });
+    return stream;
+  }
+
+  get #needsReleaseTimeout(): boolean {
+    return Boolean(this.options.group) && this.options.releaseTimeoutMs === undefined;
+  }
+
+  /** Begins added partitions at their start, as an unbroken stream would. */
+  async #updatePositions(link: Link): Promise<void> {
+    const names = [...new Set([...this.topics, ...this.#positions.map(({ topic }) => topic)])];
+    const { topics } = await link.call(metadataService.DescribeTopics, { names }, PROBE_TIMEOUT_MS);
+    const added = this.#changes.addedPartitions(topics).filter(({ topic }) => this.topics.includes(topic));
+    this.#positions = lastOfEach([...added, ...this.#positions]);
+  }
+
+  /** Judges a stream by its first response. Returns false if it was closed, to be opened again in an old broker's terms. */
+  #accepts(stream: SubscribeStream, { started }: Response): boolean {
+    const isSurprise = !started && !this.#isBrokerOld;
+    this.#isBrokerOld = stream.reading.isBrokerOld = !started;
+    if (started) return true;
+    const { paused, seeks } = this.assignment;
+    const option = paused.size + seeks.size > 0 ? "seek or pause" : optionForNewBrokers(this.options, this.connection.sessionTimeoutMs);
+    if (option) throw needsNewBroker(option);
+    if (!(isSurprise && this.#needsReleaseTimeout)) return true;
+    this.#stream = undefined;
+    stream.close();
+    return false;
+  }
+
+  async #onResponse(reading: Reading, response: Response): Promise<void> {
+    const { assigned, revoked, lost } = response;
+    const { start, onAssign, onRevoke, onLost } = this.options;
+    // The first response comes before the broker has joined the group, so it does not show that reading works.
+    if (!response.started) this.#retries.succeeded();
+    const added = reading.onResponse(response);
+    if (start === "latest" && assigned.length > 0) {
+      // Without a commit, the next stream would begin at a later end of the log.
+      for (const position of assigned) if (position.offset >= 0) reading.advance(position);
+      reading.commit();
+    }
+    await this.#notify(onAssign, added);
+    if (revoked.length > 0) {
+      try {
+        await this.#notify(onRevoke, revoked);
+      } finally {
+        reading.release(revoked);
+      }
+    }
+    if (lost.length > 0) await this.#notify(onLost, reading.lose(lost));
+  }
+
+  async #notify(callback: RebalanceCallback | undefined, partitions: TopicPartition[]): Promise<void> {
+    if (!callback || partitions.length === 0) return;
+    this.isInCallback = true;
+    try {
+      await runAsHandler(() => callback(partitions.map(({ topic, partition }) => ({ topic, partition }))));
+    } finally {
+      this.isInCallback = false;
+    }
+  }
+
+  /** Between two streams, requests are only noted in the assignment, from which the next stream takes them. */
+  #readingFor(feature: string): Reading {
+    if (this.#isBrokerOld) throw needsNewBroker(feature);
+    return this.#stream?.reading ?? new Reading(() => {}, false, this.connection.warn, undefined, this.assignment);
+  }
+
+  async #recover(error: LograftError, alsoRetried: string[]): Promise<void> {
+    const stream = this.#stream;
+    this.#stream = undefined;
+    this.dropCurrent();
+    if (stream && error.retriable) this.connection.avoid(stream.link);
+    stream?.close();
+    if (this.options.group) {
+      const lost = this.assignment.list();
+      this.assignment = new Assignment();
+      await this.#notify(this.options.onLost, lost);
+    } else if (stream) {
+      this.#positions = lastOfEach([...this.#positions, ...stream.reading.positions.values()]);
+    }
+    if (!this.#retries.allows(error) && !alsoRetried.includes(error.code)) throw error;
+    await this.#retries.pause("reading", error);
+  }
+}
+
+function needsNewBroker(feature: string): LograftError {
+  return new LograftError("UNSUPPORTED_VERSION", `${feature} needs a broker that is newer than version 0.6.0`);
+}

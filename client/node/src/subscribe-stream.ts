@@ -1,0 +1,70 @@
+import { type Link, logService } from "./connection";
+import { LograftError } from "./errors";
+import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
+import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
+import type { Reading } from "./reading";
+import type { QueuedStream } from "./stream";
+
+const WAIT_MS = 1_000;
+const COMMIT_TIMEOUT_MS = 30_000;
+const CLOSE_TIMEOUT_MS = 10_000;
+
+/** One Subscribe call, and the waits for its answers. It owns its link. */
+export class SubscribeStream {
+  readonly call: QueuedStream<SubscribeRequest, Response>;
+  readonly reading: Reading;
+  /** Responses that came while a commit was awaited. */
+  readonly #deferred: Response[] = [];
+
+  constructor(
+    readonly link: Link,
+    readingOf: (send: (request: SubscribeRequest) => void) => Reading,
+  ) {
+    this.call = link.streamWithHeartbeats(logService.Subscribe);
+    this.reading = readingOf((request) => this.call.send(request));
+  }
+
+  /** The next response that is there. Throws if the stream has ended. */
+  poll(): Response | undefined {
+    const response = this.#deferred.shift() ?? this.call.poll();
+    if (!response && this.call.hasEnded) throw new LograftError("UNAVAILABLE", `${this.link.address} ended the stream`);
+    return response;
+  }
+
+  /** Commits what was handled, and waits for the answers. */
+  async commit(): Promise<void> {
+    const { call, reading } = this;
+    reading.commitFailure = undefined;
+    reading.commit();
+    const deadline = performance.now() + COMMIT_TIMEOUT_MS;
+    while (reading.unansweredCommits > 0) {
+      if (performance.now() > deadline || call.hasEnded) throw new LograftError("REQUEST_TIMED_OUT", "the commit was not answered");
+      await call.changed(WAIT_MS);
+      const response = call.poll();
+      if (response) {
+        // The application still works on a record, so no partition may be released yet.
+        this.#deferred.push({ ...response, committed: [] });
+        reading.onCommitted(response.committed);
+      }
+    }
+    if (reading.commitFailure) throw reading.commitFailure;
+  }
+
+  /** Commits what was handled, and waits until the broker has ended the membership. */
+  async leaveGroup(): Promise<void> {
+    const { call, reading } = this;
+    reading.commit();
+    call.finish();
+    const deadline = performance.now() + CLOSE_TIMEOUT_MS;
+    while (!call.hasEnded) {
+      if (performance.now() > deadline) throw new LograftError("REQUEST_TIMED_OUT", "the broker did not answer");
+      await call.changed(WAIT_MS);
+      reading.onCommitted(call.poll()?.committed ?? []);
+    }
+  }
+
+  close(): void {
+    this.call.onFailure = undefined;
+    this.link.close();
+  }
+}
