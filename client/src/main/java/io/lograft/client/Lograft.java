@@ -56,7 +56,9 @@ public final class Lograft implements AutoCloseable {
     private final ConcurrentLinkedQueue<ExactlyOnceStage> stages = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<QueueConsumer> workers = new ConcurrentLinkedQueue<>();
     private final Admin admin;
-    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    /** Set once the running handlers have ended. Until then they may still create producers. */
+    private volatile boolean isClosed;
 
     private Lograft(LograftOptions options, Credentials credentials, boolean flushesAtExit) {
         this(
@@ -213,6 +215,7 @@ public final class Lograft implements AutoCloseable {
      * and should keep it across restarts.
      */
     public ExactlyOnceStage stage(String group, String transactionalId) {
+        checkNotClosing();
         TransactionalProducer producer = transactionalProducer(transactionalId);
         ExactlyOnceStage stage = new ExactlyOnceStage(
                 consumer(
@@ -261,7 +264,7 @@ public final class Lograft implements AutoCloseable {
     }
 
     private Consumer newConsumer(String group, ConsumerOptions consumerOptions, ReadMemory memory) {
-        checkOpen();
+        checkNotClosing();
         consumers.removeIf(Consumer::isClosed);
         Consumer consumer = new Consumer(session, group, consumerOptions, options.requestTimeout(), memory);
         consumers.add(consumer);
@@ -277,7 +280,7 @@ public final class Lograft implements AutoCloseable {
 
     /** Creates a queue worker. Several may be open at once. */
     public QueueConsumer queue(String name, QueueOptions queueOptions) {
-        checkOpen();
+        checkNotClosing();
         workers.removeIf(QueueConsumer::isClosed);
         QueueConsumer worker = new QueueConsumer(session, queues(), ConsumerRecord::new, name, queueOptions);
         workers.add(worker);
@@ -294,14 +297,18 @@ public final class Lograft implements AutoCloseable {
         return admin;
     }
 
-    /** Sends the producers' waiting records, and ends all connections. */
+    /**
+     * Lets the running handlers of workers, stages and {@link Consumer#process} finish, sends the producers' waiting
+     * records, and ends all connections. A shutdown hook may call it, for a clean stop on SIGTERM.
+     */
     @Override
     public void close() {
-        if (isClosed.compareAndSet(false, true)) {
+        if (isClosing.compareAndSet(false, true)) {
             // Handlers that are still running may need the producers.
             workers.forEach(QueueConsumer::close);
             consumers.forEach(Consumer::stopProcessing);
             stages.forEach(ExactlyOnceStage::close);
+            isClosed = true;
             transactionalProducers.forEach(TransactionalProducer::close);
             producers.forEach(Producer::close);
             namedProducers.forEach(NamedProducer::close);
@@ -337,8 +344,14 @@ public final class Lograft implements AutoCloseable {
         }
     }
 
+    private void checkNotClosing() {
+        if (isClosing.get()) {
+            throw new IllegalStateException("the connection is closed");
+        }
+    }
+
     private void checkOpen() {
-        if (isClosed.get()) {
+        if (isClosed) {
             throw new IllegalStateException("the connection is closed");
         }
     }

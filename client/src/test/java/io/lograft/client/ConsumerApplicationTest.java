@@ -192,7 +192,6 @@ class ConsumerApplicationTest {
     @Test
     void closingTheClusterLetsTheHandlerWriteItsResult() throws InterruptedException {
         fake.createTopic("invoices", 1);
-        Producer producer = cluster.producer();
         Consumer consumer = subscribe();
         Thread closer = new Thread(cluster::close);
 
@@ -201,7 +200,7 @@ class ConsumerApplicationTest {
             while (closer.getState() != Thread.State.WAITING) {
                 Thread.onSpinWait();
             }
-            producer.send(ProducerRecord.of("invoices", "an invoice"));
+            cluster.producer().send(ProducerRecord.of("invoices", "an invoice"));
         });
         closer.join();
 
