@@ -28,12 +28,15 @@ from ._descriptions import (
 )
 from ._errors import LograftError
 from ._handling import Delivery, Reject, Retry
+from ._named_producer import NamedProducer
 from ._records import Message, Published, Record
 from ._security import Security
 from ._subscription import Subscription
+from ._timeouts import DEFAULT_TIMEOUTS
 from ._worker import Worker
 
 __all__ = [
+    "DEFAULT_TIMEOUTS",
     "Admin",
     "Cluster",
     "Delivery",
@@ -42,6 +45,7 @@ __all__ = [
     "LograftError",
     "Member",
     "Message",
+    "NamedProducer",
     "PartitionDescription",
     "Published",
     "QueueDescription",

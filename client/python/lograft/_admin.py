@@ -1,4 +1,4 @@
-"""Creates and describes topics, groups and queues, by the native services. The connected broker relays to coordinators."""
+"""Administers topics, groups and queues, by the native services. The connected broker relays to coordinators."""
 
 import contextlib
 import re
@@ -19,6 +19,7 @@ from ._descriptions import (
     TopicDescription,
 )
 from ._errors import LograftError, of_failure
+from ._records import Partition
 from .v1 import admin_pb2, group_pb2, metadata_pb2, queue_pb2
 
 Settings = Mapping[str, str | int | bool]
@@ -40,7 +41,7 @@ _QUEUE_DEFAULTS = {
 
 
 class Admin:
-    """Creates and describes topics, groups and queues. Each call retries passing failures for 30 seconds."""
+    """Administers topics, groups and queues. Each call retries passing failures for 30 seconds."""
 
     def __init__(self, connection: Connection) -> None:
         self._connection = connection
@@ -68,9 +69,51 @@ class Admin:
         (topic,) = self._retried(lambda link: _topics(link, [name], with_offsets=True))
         return TopicDescription(name, tuple(map(_partition, topic.partitions)), dict(topic.configs))
 
+    def list_topics(self) -> list[str]:
+        """Returns the sorted names of the topics that you may describe, without the internal ones."""
+        listed = self._call("MetadataService/ListTopics", metadata_pb2.ListTopicsRequest(), metadata_pb2.ListTopicsResponse)
+        return sorted(topic.name for topic in listed.topics if not topic.internal)
+
+    def alter_topic(self, name: str, configs: Mapping[str, str | int | bool | None]) -> None:
+        """Changes these configs, and keeps the others. A value of None restores the brokers' default."""
+        request = admin_pb2.AlterTopicRequest(
+            topic=name,
+            set=_as_text({key: value for key, value in configs.items() if value is not None}),
+            remove=[key for key, value in configs.items() if value is None],
+        )
+        self._retried(
+            lambda link: _check(link.call("AdminService/AlterTopic", request, admin_pb2.AlterTopicResponse, _CALL_TIMEOUT).result)
+        )
+
+    def add_partitions(self, name: str, total: int) -> None:
+        """Adds partitions until the topic has `total`. Keys then map to other partitions."""
+        request, response = admin_pb2.AddPartitionsRequest(topic=name, partition_count=total), admin_pb2.AddPartitionsResponse
+        self._retried(lambda link: _check(link.call("AdminService/AddPartitions", request, response, _CALL_TIMEOUT).result))
+
+    def delete_topic(self, name: str) -> None:
+        """Deletes a topic and its records. Raises UNKNOWN_TOPIC if there is none."""
+        (topic,) = self._retried(lambda link: _topics(link, [name]))
+        # With the id, a retry cannot delete a topic that was created since.
+        request = admin_pb2.DeleteTopicsRequest(names=[name], topic_ids={name: topic.topic_id})
+        response = admin_pb2.DeleteTopicsResponse
+        self._deleted(lambda link: _check(*link.call("AdminService/DeleteTopics", request, response, _CALL_TIMEOUT).results))
+
+    def list_groups(self) -> list[str]:
+        """Returns the sorted names of the consumer groups. One whose coordinator is just changing may be missing."""
+        return sorted({each.group_id for each in self._retried(_list_groups) if each.kind != "share"})
+
     def describe_group(self, name: str) -> GroupDescription:
         """Raises UNKNOWN_GROUP if there is none. A group is created by its first member."""
         return self._retried(lambda link: _describe_group(link, name))
+
+    def set_group_offsets(self, name: str, offsets: Mapping[Partition, int]) -> None:
+        """Commits the next offset to read for each (topic, partition). The group must have no members."""
+        self._retried(lambda link: _set_group_offsets(link, name, offsets))
+
+    def delete_group(self, name: str) -> None:
+        """Deletes a group and its offsets. It must have no members. Raises UNKNOWN_GROUP if there is none."""
+        request, response = group_pb2.DeleteGroupsRequest(group_ids=[name]), group_pb2.DeleteGroupsResponse
+        self._deleted(lambda link: _check(*_Coordinator(link, name).call("GroupService/DeleteGroups", request, response).results))
 
     def create_queue(self, name: str, *topics: str, settings: Settings | None = None) -> bool:
         """Creates a queue and its dead-letter topic if the queue is absent, as `lograft queue create` does.
@@ -94,6 +137,33 @@ class Admin:
     def describe_queue(self, name: str) -> QueueDescription:
         """Raises UNKNOWN_GROUP if there is none."""
         return self._retried(lambda link: _describe_queue(link, name))
+
+    def list_queues(self) -> list[str]:
+        """Returns the sorted names of the queues. One whose coordinator is just changing may be missing."""
+        return sorted({each.group_id for each in self._retried(_list_groups) if each.kind == "share"})
+
+    def delete_queue(self, name: str) -> None:
+        """Deletes a queue that has no workers. Its topics and its dead-letter topic stay."""
+        request, response = queue_pb2.DeleteQueueRequest(queue=name), queue_pb2.DeleteQueueResponse
+        self._deleted(lambda link: _Coordinator(link, name).call("QueueService/DeleteQueue", request, response))
+
+    def _call(self, method: str, request: Message, response: type[Response]) -> Response:
+        return self._retried(lambda link: link.call(method, request, response, _CALL_TIMEOUT))
+
+    def _deleted(self, delete: Callable[[Link], object]) -> None:
+        """A retry finds nothing to delete if only the answer to the first attempt was lost."""
+        may_be_deleted = False
+
+        def attempt(link: Link) -> None:
+            nonlocal may_be_deleted
+            try:
+                delete(link)
+            except LograftError as error:
+                if not (may_be_deleted and error.code in ("UNKNOWN_TOPIC", "UNKNOWN_GROUP")):
+                    may_be_deleted |= error.code in ("UNAVAILABLE", "REQUEST_TIMED_OUT", "OUTCOME_UNKNOWN")
+                    raise
+
+        self._retried(attempt)
 
     def _retried(self, calls: Callable[[Link], Result]) -> Result:
         retries, deadline = Retries(), time.monotonic() + _RETRY_SECONDS
@@ -132,6 +202,30 @@ def committed_offset(link: Link, group: str, topic: str, partition: int) -> int:
     )
     found = _Coordinator(link, group).call("GroupService/FetchOffsets", request, group_pb2.FetchOffsetsResponse)
     return next((at.offset for at in found.offsets if (at.topic_id, at.partition) == (topic_id, partition)), 0)
+
+
+def _check(*results: admin_pb2.TopicResult | group_pb2.GroupDescription | group_pb2.CommittedOffset) -> None:
+    for result in results:
+        if result.HasField("failure"):
+            raise of_failure(result.failure)
+
+
+def _list_groups(link: Link) -> list[group_pb2.GroupSummary]:
+    """Each broker lists the groups that it coordinates."""
+    described = metadata_pb2.DescribeClusterResponse
+    cluster = link.call("MetadataService/DescribeCluster", metadata_pb2.DescribeClusterRequest(), described, _CALL_TIMEOUT)
+    ids = [each.endpoint.broker_id for each in cluster.brokers if not (each.fenced or each.controller_only)]
+    request, response = group_pb2.ListGroupsRequest(), group_pb2.ListGroupsResponse
+    answers = [link.call("GroupService/ListGroups", request, response, _CALL_TIMEOUT, relay_to=each) for each in ids]
+    return [group for answer in answers for group in answer.groups]
+
+
+def _set_group_offsets(link: Link, name: str, offsets: Mapping[Partition, int]) -> None:
+    ids = {topic.name: topic.topic_id for topic in _topics(link, {topic for topic, _ in offsets})}
+    request = group_pb2.CommitOffsetsRequest(group_id=name, generation_id=-1)
+    for (topic, partition), offset in offsets.items():
+        request.offsets.add(topic_id=ids[topic], partition=partition, offset=offset)
+    _check(*_Coordinator(link, name).call("GroupService/CommitOffsets", request, group_pb2.CommitOffsetsResponse).results)
 
 
 def _as_text(settings: Settings | None) -> dict[str, str]:

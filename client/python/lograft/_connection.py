@@ -14,12 +14,15 @@ from google.protobuf.message import Message
 from . import _process
 from ._errors import LograftError, of_call
 from ._security import Security, authorization
+from ._timeouts import DEFAULT_TIMEOUTS, heartbeat_interval
 from .v1 import log_service_pb2 as log
 
 LOG = logging.getLogger("lograft")
 Response = TypeVar("Response", bound=Message)
 
 PROBE_TIMEOUT = 10.0
+# A broker closes a connection that pings more than once a second.
+_PING_MS_MIN = 1_500
 
 
 def _user_agent() -> str:
@@ -31,8 +34,6 @@ def _user_agent() -> str:
 
 _OPTIONS = [
     ("grpc.primary_user_agent", _user_agent()),
-    # Pings notice a broker whose machine is gone.
-    ("grpc.keepalive_time_ms", 5_000),
     ("grpc.keepalive_timeout_ms", 10_000),
     ("grpc.http2.ping_timeout_ms", 10_000),
     ("grpc.http2.max_pings_without_data", 0),
@@ -45,9 +46,12 @@ _OPTIONS = [
 class Link:
     """A connection to one broker. Its methods raise LograftError. Closing it cancels its calls."""
 
-    def __init__(self, address: str, security: Security | None, client_id: str, use_proxy: bool) -> None:
+    def __init__(self, address: str, security: Security | None, client_id: str, use_proxy: bool, session_timeout: float) -> None:
         self.address = address
-        options = [*_OPTIONS, ("grpc.enable_http_proxy", int(use_proxy))]
+        self.session_timeout = session_timeout
+        # Pings notice a broker whose machine is gone, and count as heartbeats.
+        ping_ms = max(_PING_MS_MIN, int(heartbeat_interval(session_timeout) * 1000))
+        options = [*_OPTIONS, ("grpc.keepalive_time_ms", ping_ms), ("grpc.enable_http_proxy", int(use_proxy))]
         self._metadata = [("lograft-client-id", client_id)]
         if security is None:
             self._channel = grpc.insecure_channel(address, options)
@@ -62,8 +66,8 @@ class Link:
         self._metadata.append(("lograft-target-cluster", cluster_id))
 
     def promise_heartbeats(self) -> None:
-        """Lets the broker end the later streams if this process sends nothing for 30 seconds."""
-        self._metadata.append(("lograft-heartbeats", "true"))
+        """Lets the broker end the later streams if this process sends nothing for the session timeout."""
+        self._metadata.append(("lograft-heartbeats", str(round(self.session_timeout * 1000))))
 
     def probe(self, timeout: float = PROBE_TIMEOUT) -> None:
         """Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL."""
@@ -105,7 +109,13 @@ class Connection:
     """The brokers of a cluster, and which of them to try next. Safe for use by several threads."""
 
     def __init__(
-        self, listed: Sequence[str], security: Callable[[], Security | None], client_id: str, *, use_proxy: bool = False
+        self,
+        listed: Sequence[str],
+        security: Callable[[], Security | None],
+        client_id: str,
+        *,
+        use_proxy: bool = False,
+        session_timeout: float = DEFAULT_TIMEOUTS["session_timeout"],
     ) -> None:
         self.listed = listed
         self.closed = threading.Event()
@@ -116,6 +126,7 @@ class Connection:
         self._addresses = list(listed)
         """The first is the one in use."""
         self._use_proxy = use_proxy
+        self._session_timeout = session_timeout
         self._security = security
         self._client_id = client_id
         self._lock = threading.Lock()
@@ -140,7 +151,7 @@ class Connection:
     def open(self, address: str | None = None) -> Link:
         """A new link, with the credentials as they are now. The caller closes it."""
         self.check_process()
-        link = Link(address or self.address, self._security(), self._client_id, self._use_proxy)
+        link = Link(address or self.address, self._security(), self._client_id, self._use_proxy, self._session_timeout)
         if self.cluster_id and link.address not in self.listed:
             # Another cluster may have taken the address since it was learned.
             link.require_cluster(self.cluster_id)

@@ -6,6 +6,7 @@ import math
 import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
+from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import SupportsFloat
@@ -16,6 +17,9 @@ from .v1 import log_service_pb2 as log
 
 _REASON_LENGTH = 200
 _PAUSE_MS_MAX = 2**53
+
+CALLED_BY: ContextVar[object] = ContextVar("lograft_called_by", default=None)
+"""The worker or subscription whose handler is running. A handler's coroutines inherit it."""
 
 
 @dataclass(frozen=True)

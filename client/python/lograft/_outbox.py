@@ -16,16 +16,16 @@ from ._send_window import SendWindow
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
-_BUFFER_BYTES = 32 << 20
-_BUFFER_RECORDS = 10_000
+BUFFER_BYTES = 32 << 20
+BUFFER_RECORDS = 10_000
 # So many records and bytes of stalled partitions leave the buffer to the others.
 _STALLED_RECORDS_MAX = 100_000
 _STALLED_BYTES_MAX = 96 << 20
 # A topic in use is described again after this time. A description of twice the age is not used.
-_REFRESH_SECONDS = 10.0
+REFRESH_SECONDS = 10.0
 # Another process may be creating the topic.
-_MISSING_TOPIC_SECONDS = 2.0
-_LOOKUP_PAUSE_SECONDS = 0.25
+MISSING_TOPIC_SECONDS = 2.0
+LOOKUP_PAUSE_SECONDS = 0.25
 # Sequences from here on tell brokers that the name ends with this process, so they may forget it after ten idle minutes.
 _TEMPORARY_FROM = 0x3A5C_8000_0000
 _TEMPORARY_TIMEOUT_MAX = 300.0
@@ -41,7 +41,7 @@ class Queued(NamedTuple):
     sender: object
     at: float
     number: int
-    """Counts the records of a publisher."""
+    """Counts the records of a publisher. With a named producer it is the sequence."""
 
 
 class Outbox:
@@ -68,8 +68,15 @@ class Outbox:
         self._batches: dict[Batch, None] = {}
         self._newest: dict[Partition, Batch] = {}
 
+    @property
+    def is_drained(self) -> bool:
+        return self.window.is_drained
+
+    def next_request(self) -> log.PublishBatchRequest | None:
+        return self.window.next_request()
+
     def has_room(self) -> bool:
-        return self._bytes - self._stalled_bytes < _BUFFER_BYTES and self.count - self._stalled_count < _BUFFER_RECORDS
+        return self._bytes - self._stalled_bytes < BUFFER_BYTES and self.count - self._stalled_count < BUFFER_RECORDS
 
     def is_settled_up_to(self, number: int) -> bool:
         return all(batch.number > number for batch in self._batches) and all(
@@ -79,13 +86,13 @@ class Outbox:
     def add(self, record: Queued) -> "Future[Published]":
         partitioner = self._partitioners.get(record.topic)
         age = record.at - partitioner.described_at if partitioner else math.inf
-        if partitioner and age < 2 * _REFRESH_SECONDS:
+        if partitioner and age < 2 * REFRESH_SECONDS:
             future = self._place(record, partitioner, None)
         else:
             frame(record.topic, record.partition, b"")  # A wrong type is raised to the caller.
             future = running_future()
             self._unplaced.setdefault(record.topic, deque()).append((record, future))
-        if age >= _REFRESH_SECONDS and record.topic not in self._lookups_due:
+        if age >= REFRESH_SECONDS and record.topic not in self._lookups_due:
             self._lookups_due[record.topic] = record.at
             self._wake()
         self.count += 1
@@ -122,10 +129,10 @@ class Outbox:
         self._partitioners.pop(name, None)
         error = of_failure(topic.failure)
         if not error.retriable:
-            patience = min(_MISSING_TOPIC_SECONDS, self._timeout / 2) if error.code == "UNKNOWN_TOPIC" else 0.0
+            patience = min(MISSING_TOPIC_SECONDS, self._timeout / 2) if error.code == "UNKNOWN_TOPIC" else 0.0
             self._fail_unplaced(name, now - patience, error)
         if name in self._unplaced:
-            self._lookups_due[name] = now + _LOOKUP_PAUSE_SECONDS
+            self._lookups_due[name] = now + LOOKUP_PAUSE_SECONDS
 
     def on_response(self, response: log.PublishBatchResponse, has_failures: bool) -> LograftError | None:
         """Returns a failure after which records have to be resent on a new stream.
@@ -180,7 +187,7 @@ class Outbox:
         stalled = [batch for batch in self._batches if batch.partition in self.window.stalled]
         self._stalled_count = min(sum(batch.unsettled for batch in stalled), _STALLED_RECORDS_MAX)
         self._stalled_bytes = min(sum(batch.size for batch in stalled), _STALLED_BYTES_MAX)
-        oldest = now - 2 * _REFRESH_SECONDS
+        oldest = now - 2 * REFRESH_SECONDS
         self._partitioners = {topic: each for topic, each in self._partitioners.items() if each.described_at > oldest}
 
     def give_up(self, queued_until: float, when: str, cause: LograftError | None) -> None:

@@ -2,7 +2,9 @@
 
 import atexit
 import functools
+import inspect
 import os
+import signal
 import sys
 import threading
 from collections.abc import Callable
@@ -27,6 +29,15 @@ def prepare() -> None:
         raise LograftError("INVALID_CONFIG", "gRPC does not work with the threads of eventlet; use gevent or real threads")
     if gevent and gevent.is_module_patched("threading"):
         _use_gevent()
+
+
+def is_in_signal_handler() -> bool:
+    """True if a function on this thread's stack is installed as the handler of a signal."""
+    handlers = {getattr(signal.getsignal(number), "__code__", None) for number in signal.valid_signals()}
+    frame = inspect.currentframe()
+    while frame is not None and frame.f_code not in handlers:
+        frame = frame.f_back
+    return frame is not None
 
 
 @functools.cache

@@ -13,6 +13,7 @@ from concurrent.futures import Future
 from . import _process
 from ._connection import LOG, Connection, Retries
 from ._errors import LograftError
+from ._named_outbox import NamedOutbox
 from ._outbox import Outbox, Queued
 from ._publish_stream import Call, PublishStream, in_batches, one_by_one
 from ._records import Published
@@ -30,21 +31,21 @@ _EXIT_SECONDS = 10.0
 
 
 class Publisher:
-    """A named producer with a random name. Each record has a sequence, so brokers drop what is sent again.
+    """A named producer, whose name is random unless one is given. Each record has a sequence, so none is written twice.
 
     A thread of its own drives the outbox and runs the futures' callbacks. One lock guards the outbox and the waiters.
     """
 
-    def __init__(self, connection: Connection, timeout: float) -> None:
+    def __init__(self, connection: Connection, timeout: float, name: str | None = None) -> None:
         self.current_sender: Callable[[], object] = threading.current_thread
         self._connection = connection
-        self._name = f"python-{uuid.uuid4()}"
+        self._name = name or f"python-{uuid.uuid4()}"
         self._lock = threading.RLock()
         self._changed = threading.Condition(self._lock)
         # Unlike an Event, this queue may be used by a signal handler.
         self._wakes: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._wake = functools.partial(self._wakes.put, None)
-        self._outbox = Outbox(timeout, self._wake)
+        self._outbox: Outbox | NamedOutbox = NamedOutbox(name, timeout, self._wake) if name else Outbox(timeout, self._wake)
         self._waiters: dict[Future[None], Callable[[], bool]] = {}
         self._last_number = self._number_at_exit = 0
         self._give_up_at: float | None = None
@@ -60,8 +61,10 @@ class Publisher:
         _process.at_exit.add(self._before_exit)
         self._thread.start()
 
-    def publish(self, topic: str, partition: int | None, key: bytes | None, encoded: bytes) -> "Future[Published]":
-        """Queues a record from :func:`encode`."""
+    def publish(
+        self, topic: str, partition: int | None, key: bytes | None, encoded: bytes, sequence: int | None = None
+    ) -> "Future[Published]":
+        """Queues a record from :func:`encode`. It has a sequence if a name was given."""
         if len(encoded) > _RECORD_BYTES_MAX:
             raise LograftError("RECORD_TOO_LARGE", f"the record has {len(encoded)} bytes; the limit is {_RECORD_BYTES_MAX}")
         with self._lock:
@@ -69,12 +72,17 @@ class Publisher:
             if not self._outbox.has_room() and threading.current_thread() is not self._thread:
                 self._changed.wait_for(self.has_room)
             if self._give_up_at is not None:
-                raise ValueError("the cluster is closed")
+                raise ValueError("the cluster is closed" if sequence is None else "the producer is closed")
             if not self._outbox.count:
                 self._wake()
-            self._last_number += 1
-            record = Queued(topic, partition, key, encoded, self.current_sender(), time.monotonic(), self._last_number)
-            return self._outbox.add(record)
+            number = self._last_number + 1 if sequence is None else sequence
+            future = self._outbox.add(Queued(topic, partition, key, encoded, self.current_sender(), time.monotonic(), number))
+            self._last_number = number
+            return future
+
+    def is_caller(self) -> bool:
+        """True in a future's callback, and in a signal handler that has interrupted a call. Others cannot publish then."""
+        return threading.current_thread() is self._thread or bool(getattr(self._lock, "_is_owned")())
 
     def has_room(self) -> bool:
         return self._outbox.has_room()
@@ -170,7 +178,7 @@ class Publisher:
                 else:
                     for topic in event.topics:
                         self._outbox.on_described(topic, time.monotonic())
-        is_drained = self._outbox.window.is_drained
+        is_drained = self._outbox.is_drained
         if stream.to_retry and is_drained:
             raise stream.to_retry
         if now - self._heard_at >= _SILENT_SECONDS and not is_drained:
@@ -183,10 +191,10 @@ class Publisher:
             return
         stream = self._stream = self._stream or PublishStream(self._connection.open(), self._call, self._name, self._wake)
         with self._lock:
-            if self._outbox.window.is_drained:
+            if self._outbox.is_drained:
                 self._heard_at = now
             topics = [] if stream.is_describing else self._outbox.topics_to_describe(now)
-            requests = [] if stream.is_spent else list(iter(self._outbox.window.next_request, None))
+            requests = [] if stream.is_spent else list(iter(self._outbox.next_request, None))
         if topics:
             stream.describe(topics)
         for request in requests:

@@ -1,8 +1,9 @@
 """The state of one Subscribe stream. It has no thread and no socket."""
 
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
+from typing import Any
 
 from ._connection import LOG
 from ._credit import GrowingCredit
@@ -18,6 +19,21 @@ _TAKEN_AWAY = (*FENCED, *MISSING)
 # A batch may become a transaction, whose size is limited.
 _JOINED_BYTES_MAX = 1 << 20
 
+Callback = Callable[[list[Partition]], object]
+
+
+def ignore(partitions: list[Partition]) -> None:
+    """The default of each callback."""
+
+
+@dataclass(frozen=True)
+class Callbacks:
+    """The application's rebalance callbacks. They may commit, seek and pause."""
+
+    on_assign: Callback = ignore
+    on_revoke: Callback = ignore
+    on_lost: Callback = ignore
+
 
 @dataclass
 class _Delivery:
@@ -29,12 +45,29 @@ class _Delivery:
 class Reading:
     """Buffers records, gives credit back, commits what was handled, and releases revoked partitions."""
 
-    def __init__(self, send: Callable[[log.SubscribeRequest], None], has_group: bool, credit: GrowingCredit | None = None) -> None:
+    def __init__(
+        self,
+        send: Callable[[log.SubscribeRequest], None],
+        has_group: bool,
+        credit: GrowingCredit | None = None,
+        callbacks: Callbacks = Callbacks(),
+        *,
+        commits_start: bool = False,
+    ) -> None:
+        """:param commits_start: commits where each partition begins, so that no later stream begins at a later end."""
         self._credit = credit
         self._send = send
         self._has_group = has_group
+        self._callbacks = callbacks
+        self._commits_start = commits_start
         self._deliveries: deque[_Delivery] = deque()
         self._uncommitted: dict[Partition, int] = {}
+        self._paused: set[Partition] = set()
+        """A partition stays here when it is taken away, because the pause may reach the broker after it has come back."""
+        self._seeks: dict[Partition, list[log.SubscribeRequest.SeekTarget]] = {}
+        """The unanswered seeks, oldest first. The records of their partitions are out of date."""
+        self._is_end_reported = False
+        self.assigned: set[Partition] = set()
         self.positions: dict[Partition, int] = {}
         """The offset after the last handled record, for each assigned partition where it is known."""
         self.unanswered_commits = 0
@@ -42,25 +75,55 @@ class Reading:
         self.membership = ""
         """That of the records that were taken last."""
 
+    @property
+    def holds_credit(self) -> bool:
+        return bool(self._deliveries)
+
+    @property
+    def is_at_end(self) -> bool:
+        return self._is_end_reported and not self._deliveries and not self._seeks
+
+    @property
+    def unanswered_seeks(self) -> int:
+        return sum(map(len, self._seeks.values()))
+
+    def continue_from(self, previous: "Reading") -> None:
+        """Takes over the partitions, pauses and unanswered seeks of a broken stream without a group."""
+        self.assigned = previous.assigned
+        self.pause(previous._paused)
+        self.seek({partition: targets[-1] for partition, targets in previous._seeks.items()})
+
     def on_response(self, response: log.SubscribeResponse) -> None:
         """Must not be called while the application handles a record, because it may release that partition."""
         if response.records:
             credit = response.credit_used or response.ByteSize()  # Older brokers do not say it.
             self._deliveries.append(_Delivery(deque(response.records), credit, response.membership))
-        for assigned in response.assigned:
-            if assigned.offset >= 0:
-                self.positions[assigned.topic, assigned.partition] = assigned.offset
+            self._drop_records(self._seeks)
+            self._rewind_paused()
+        if response.assigned:
+            self._on_assigned(response.assigned)
         if response.revoked:
+            revoked = _partitions(response.revoked)
+            self._callbacks.on_revoke(revoked)
             self.commit()
-            self._drop(response.revoked)
+            self._drop(revoked)
             self._send(log.SubscribeRequest(release=log.SubscribeRequest.Release(partitions=response.revoked)))
         for result in response.committed:
             self._on_committed(result)
         if response.lost:
             LOG.warning("%d partitions were lost; their uncommitted records are delivered again", len(response.lost))
-            self._drop(response.lost)
+            self._lose(_partitions(response.lost))
         if response.warning:
             LOG.warning("%s", response.warning)
+        for sought in response.sought:
+            self._on_sought(sought)
+        self._is_end_reported |= response.at_end
+
+    def on_stream_end(self) -> None:
+        """The stream was the membership, so a group member loses its partitions."""
+        self._is_end_reported = False
+        if self._has_group:
+            self._lose(self.assigned)
 
     def take(self, count: int, now: float = 0.0) -> list[Record]:
         """Up to `count` records. The records taken before count as handled or dropped.
@@ -84,6 +147,13 @@ class Reading:
             taken += [from_wire(delivery.records.popleft()) for _ in range(min(count - len(taken), len(delivery.records)))]
         return taken
 
+    def put_back(self, records: list[Record]) -> None:
+        """Undoes the last :meth:`take`."""
+        for record in reversed(records):
+            headers = [log.Header(key=name, value=value) for name, value in record.headers]
+            fields: dict[str, Any] = vars(record) | {"headers": headers}
+            self._deliveries[0].records.appendleft(log.LogRecord(**fields))
+
     def advance(self, partition: Partition, offset: int) -> None:
         """Notes that the records below the offset are handled."""
         self.positions[partition] = offset
@@ -95,6 +165,63 @@ class Reading:
             self._send(log.SubscribeRequest(commit=log.SubscribeRequest.Commit(positions=to_positions(self._uncommitted))))
             self.unanswered_commits += len(self._uncommitted)
             self._uncommitted.clear()
+
+    def seek(self, targets: Mapping[Partition, log.SubscribeRequest.SeekTarget]) -> None:
+        """The targets need not name their partitions."""
+        if not targets:
+            return
+        request = log.SubscribeRequest()
+        for (topic, partition), target in targets.items():
+            request.seek.targets.add(topic=topic, partition=partition).MergeFrom(target)
+            self._seeks.setdefault((topic, partition), []).append(target)
+        self._drop_records(targets)
+        self._send(request)
+
+    def pause(self, partitions: set[Partition]) -> None:
+        if partitions:
+            self._paused |= partitions
+            self._send(log.SubscribeRequest(pause=_to_wire(partitions)))
+            self._rewind_paused()
+
+    def resume(self, partitions: set[Partition]) -> None:
+        if paused := partitions & self._paused:
+            self._paused -= paused
+            self._send(log.SubscribeRequest(resume=_to_wire(paused)))
+
+    def _rewind_paused(self) -> None:
+        """Has the broker send the buffered records of paused partitions again. Here they would hold the others' credit."""
+        firsts: dict[Partition, log.SubscribeRequest.SeekTarget] = {}
+        for delivery in self._deliveries if self._paused else ():
+            for record in delivery.records:
+                if (partition := (record.topic, record.partition)) in self._paused and partition not in firsts:
+                    firsts[partition] = log.SubscribeRequest.SeekTarget(offset=record.offset)
+        self.seek(firsts)
+
+    def _on_assigned(self, assigned: Iterable[log.SubscribeResponse.AssignedPartition]) -> None:
+        offsets = {(each.topic, each.partition): each.offset for each in assigned}
+        for partition, offset in offsets.items():
+            if offset >= 0:
+                self.positions[partition] = offset
+                if self._commits_start:
+                    self.advance(partition, offset)
+        if self._commits_start:
+            self.commit()
+        self._is_end_reported = False
+        if added := offsets.keys() - self.assigned:
+            self.assigned |= added
+            self.resume(added)
+            self._callbacks.on_assign(sorted(added))
+
+    def _on_sought(self, result: log.SubscribeResponse.SeekResult) -> None:
+        partition = result.topic, result.partition
+        del self._seeks[partition][0]
+        if not self._seeks[partition]:
+            del self._seeks[partition]
+        if result.HasField("failure"):
+            LOG.warning("the seek in %s-%d had no effect: %s", *partition, of_failure(result.failure))
+        else:
+            self.positions[partition] = result.offset
+        self._is_end_reported = False
 
     def _on_committed(self, result: log.SubscribeResponse.CommitResult) -> None:
         self.unanswered_commits -= 1
@@ -108,13 +235,33 @@ class Reading:
         if error.retriable and self.positions.get(partition) == result.offset:
             self._uncommitted[partition] = result.offset
 
-    def _drop(self, partitions: Iterable[log.TopicPartition]) -> None:
-        gone = {(partition.topic, partition.partition) for partition in partitions}
-        for delivery in self._deliveries:
-            delivery.records = deque(each for each in delivery.records if (each.topic, each.partition) not in gone)
-        for partition in gone:
+    def _lose(self, partitions: Collection[Partition]) -> None:
+        # A partition that was released too late is reported as lost too, but the application knows that it is gone.
+        lost = sorted(self.assigned.intersection(partitions))
+        self._drop(list(partitions))
+        if lost:
+            self._callbacks.on_lost(lost)
+
+    def _drop(self, partitions: Collection[Partition]) -> None:
+        self._drop_records(set(partitions))
+        for partition in partitions:
+            self.assigned.discard(partition)
             self.positions.pop(partition, None)
             self._uncommitted.pop(partition, None)
+
+    def _drop_records(self, partitions: Collection[Partition]) -> None:
+        """Their credit goes back with that of the handled records."""
+        for delivery in self._deliveries if partitions else ():
+            delivery.records = deque(each for each in delivery.records if (each.topic, each.partition) not in partitions)
+
+
+def _partitions(partitions: Iterable[log.TopicPartition]) -> list[Partition]:
+    return sorted((each.topic, each.partition) for each in partitions)
+
+
+def _to_wire(partitions: Iterable[Partition]) -> log.SubscribeRequest.Partitions:
+    named = [log.TopicPartition(topic=topic, partition=partition) for topic, partition in sorted(partitions)]
+    return log.SubscribeRequest.Partitions(partitions=named)
 
 
 def to_positions(offsets: dict[Partition, int]) -> list[log.SubscribeRequest.Position]:

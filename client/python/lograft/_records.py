@@ -4,6 +4,7 @@ import functools
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 
 from .v1 import log_service_pb2 as log
 
@@ -24,7 +25,7 @@ class Message:
     headers: Headers = ()
     partition: int | None = None
     """By default the key chooses the partition, as in Kafka's Java client."""
-    timestamp_ms: int | None = None
+    timestamp_ms: float | None = None
     """By default the time at which the broker receives the record."""
     deliver_at_ms: float | None = None
     """Queues deliver the record no earlier than this, in milliseconds since 1970."""
@@ -39,6 +40,10 @@ class Published:
     """-1 if a transaction was repeated after it had been written, and its message named no partition."""
     offset: int | None
     """None if the record was resent, and the broker no longer knows the offset of the first attempt."""
+    duplicate: bool = False
+    """Only for a named producer: the record was not written now, because the partition has reached its sequence."""
+    unverified: bool = False
+    """With `duplicate`: the sequence is too old for the partition to tell whether it was written or skipped."""
 
 
 @dataclass(frozen=True)
@@ -69,7 +74,7 @@ def to_wire(message: Message) -> log.NewRecord:
         key=as_bytes(message.key),
         value=as_bytes(message.value),
         headers=[log.Header(key=name, value=as_bytes(value)) for name, value in headers],
-        timestamp_ms=message.timestamp_ms,
+        timestamp_ms=int(message.timestamp_ms) if isinstance(message.timestamp_ms, float) else message.timestamp_ms,
         deliver_at_ms=_deliver_at_ms(message.deliver_at_ms),
     )
 
@@ -78,7 +83,7 @@ def encode(
     value: Data,
     key: bytes | None = None,
     headers: Headers = (),
-    timestamp_ms: int | None = None,
+    timestamp_ms: float | None = None,
     deliver_at_ms: float | None = None,
 ) -> bytes:
     """A NewRecord.
@@ -126,6 +131,14 @@ def from_wire(record: log.LogRecord) -> Record:
         tuple((header.key, header.value if header.HasField("value") else None) for header in record.headers),
         record.timestamp_ms,
     )
+
+
+def epoch_ms(time: datetime | float) -> int:
+    """A datetime without a time zone is local time, as for `datetime.timestamp`."""
+    time_ms = round(time.timestamp() * 1_000_000) // 1000 if isinstance(time, datetime) else int(time)
+    if time_ms < 0:
+        raise ValueError(f"the time {time} is before 1970")
+    return time_ms
 
 
 def _deliver_at_ms(time_ms: float | None) -> int | None:

@@ -2,34 +2,46 @@
 
 import queue
 import threading
+import time
+from collections.abc import Callable, Iterator
 from typing import Generic
 
 from google.protobuf.message import Message
 
 from ._connection import Link, Response
 from ._errors import LograftError
+from ._timeouts import heartbeat_interval
 
 
 class QueuedStream(Generic[Response]):
-    """Owns its link. The queue is not limited, so the protocol must be: by credit, for example."""
+    """Owns its link. The queue is not limited, so the protocol must be: by credit, for example.
 
-    def __init__(self, link: Link, method: str, response: type[Response]) -> None:
+    A thread of gRPC sends the heartbeats, so they continue while the owner is busy. While a handler holds the
+    interpreter, gRPC's pings take their place, but those do not pass a proxy.
+    """
+
+    def __init__(
+        self,
+        link: Link,
+        method: str,
+        response: type[Response],
+        heartbeat: Callable[[Response | None], Message],
+        on_failure: Callable[[LograftError], None] = lambda error: None,
+    ) -> None:
+        """
+        :param heartbeat: makes a heartbeat, given the first response if that has come.
+        :param on_failure: is called on another thread as soon as the stream fails.
+        """
         self.link = link
         self.has_ended = False
         """True once the broker has ended the stream without an error."""
+        self.first_response: Response | None = None
+        self._is_closed = False
         self._requests: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
         self._responses: queue.SimpleQueue[Response | LograftError | None] = queue.SimpleQueue()
-        responses = link.stream(method, iter(self._requests.get, None), response)
-
-        def receive() -> None:
-            try:
-                for each in responses:
-                    self._responses.put(each)
-                self._responses.put(None)
-            except LograftError as error:
-                self._responses.put(error)
-
-        threading.Thread(target=receive, name="lograft-receive", daemon=True).start()
+        link.promise_heartbeats()
+        responses = link.stream(method, self._with_heartbeats(heartbeat), response)
+        threading.Thread(target=self._collect, args=(responses, on_failure), name="lograft-receive", daemon=True).start()
 
     def send(self, request: Message) -> None:
         self._requests.put(request)
@@ -52,5 +64,35 @@ class QueuedStream(Generic[Response]):
         self._requests.put(None)
 
     def close(self) -> None:
+        self._is_closed = True
         self.finish()
         self.link.close()
+
+    def _with_heartbeats(self, heartbeat: Callable[[Response | None], Message]) -> Iterator[Message]:
+        """Heartbeats also go out between other requests, because a proxy needs to see the broker's answers to them."""
+        interval = heartbeat_interval(self.link.session_timeout)
+        request = self._requests.get()
+        due = time.monotonic() + interval
+        while request is not None:
+            yield request
+            try:
+                if (seconds := due - time.monotonic()) > 0:
+                    request = self._requests.get(timeout=seconds)
+                    continue
+            except queue.Empty:
+                pass
+            request, due = heartbeat(self.first_response), time.monotonic() + interval
+
+    def _collect(self, responses: Iterator[Response], on_failure: Callable[[LograftError], None]) -> None:
+        try:
+            for each in responses:
+                if self.first_response is None:
+                    self.first_response = each
+                elif not each.ListFields():
+                    continue  # The answer to a heartbeat.
+                self._responses.put(each)
+            self._responses.put(None)
+        except LograftError as error:
+            if not self._is_closed:
+                on_failure(error)
+            self._responses.put(error)

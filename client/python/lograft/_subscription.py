@@ -1,48 +1,78 @@
 """Reads topics, alone or in a group, through the failures of brokers."""
 
+import contextlib
+import math
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
+from datetime import datetime
 
+from . import _process
 from ._connection import LOG, PROBE_TIMEOUT, Connection, Link, Retries
 from ._credit import GrowingCredit
 from ._errors import LograftError
-from ._reading import FENCED, MISSING, Reading, to_positions
-from ._records import Message, Record
-from ._stream import QueuedStream
+from ._reading import FENCED, MISSING, Callbacks, Reading, to_positions
+from ._records import Message, Partition, Record, epoch_ms
+from ._subscribe_stream import TICK, SubscribeStream
+from ._timeouts import DEFAULT_TIMEOUTS, Pace
 from ._topic_changes import TopicChanges
-from ._transactions import add_messages, transact
+from ._transaction_packer import TransactionPacker, records_per_transaction
+from ._transactions import transact
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
-_TICK = 0.1
-_COMMIT_INTERVAL = 1.0
-_COMMIT_TIMEOUT = 30.0
 _CLOSE_TIMEOUT = 10.0
-_TRANSFORM_SECONDS = 1.0
+_ASSIGNMENT_TIMEOUT = 30.0
+# Brokers up to version 0.6.0 have no poll interval, and their own release timeout is only 5 seconds.
+_OLD_RELEASE_TIMEOUT_MS = 30_000
 
 
 class Subscription:
-    """Records to iterate over, once and on one thread. Only :meth:`stop` may be called from elsewhere.
+    """Records to iterate over or to poll, once and on one thread. Only :meth:`stop` may be called from elsewhere.
 
     A record counts as handled when you ask for the next one, and only handled records are committed. So the record at
     which you leave the loop, by `break` or an exception, is delivered again.
     """
 
-    def __init__(self, connection: Connection, start: log.SubscribeRequest.Start, *, grows: bool = False) -> None:
+    def __init__(
+        self,
+        connection: Connection,
+        start: log.SubscribeRequest.Start,
+        *,
+        grows: bool = False,
+        callbacks: Callbacks = Callbacks(),
+        idle_timeout: float | None = None,
+    ) -> None:
         self._grows = grows
         self._connection = connection
         self._start = start
+        self._callbacks = callbacks
+        self._idle_timeout = math.inf if idle_timeout is None else idle_timeout
+        self._pace = Pace(start.max_poll_interval_ms / 1000)
         self._retries = Retries()
-        self._stream: QueuedStream[log.SubscribeResponse] | None = None
+        self._stream: SubscribeStream | None = None
         self._reading = Reading(lambda request: None, has_group=False)
         self._changes = TopicChanges()
         self._current: list[Record] = []
-        self._deferred: list[log.SubscribeResponse] = []
-        self._commit_due = 0.0
+        """The records that the application holds, and that do not count as handled yet."""
+        self._taken_count = 0
+        self._taken_at = 0.0
+        self._idle_since: float | None = None
         self._owner: threading.Thread | None = None
+        self._is_looping = False
+        """True from the start of an iteration or a transformation to its end."""
+        self._is_inside = False
+        """True while the owner is in a call of this class, which a callback or a signal handler may interrupt."""
+        self._expects_old_broker = False
         self._has_missed_topic = False
+        self._has_looped = False
         self._is_stopped = False
+
+    def __enter__(self) -> "Subscription":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
 
     def __iter__(self) -> Iterator[Record]:
         for batch in self.batches(1):
@@ -50,52 +80,99 @@ class Subscription:
 
     def batches(self, max_records: int = 500) -> Iterator[list[Record]]:
         """Iterates over lists of records. A list counts as handled when you ask for the next one."""
-        if max_records < 1:
-            raise ValueError(f"max_records {max_records} is below 1")
-        self._begin()
-        try:
+        _check_count(max_records)
+        with self._loop():
+            self._mark_handled()
             while records := self._next(max_records):
                 self._current = records
                 yield list(records)
                 self._mark_handled()
-        finally:
+
+    def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
+        """Waits up to `timeout` seconds for records. The list counts as handled at the next poll or commit.
+
+        The list is empty if none came, or if the subscription :attr:`has_ended`.
+        """
+        _check_count(max_records)
+        if self._is_looping or self._is_inside:
+            raise ValueError("poll is not called in a loop over the subscription, or in a callback")
+        self._owner = threading.current_thread()
+        self._mark_handled()
+        try:
+            self._current = self._next(max_records, time.monotonic() + timeout)
+        except BaseException:
             self.close()
+            raise
+        if self._is_stopped and not self._current:
+            self.close()
+        return list(self._current)
 
     def transform(
         self, transactional_id: str, function: Callable[[Record], Iterable[Message]], *, max_records: int = 500
     ) -> None:
-        """Writes the function's messages for each record exactly once, until :meth:`stop` is called.
+        """Writes the function's messages for each record exactly once, until the subscription ends.
 
-        The results of up to `max_records` records and their offsets are one transaction. A slow function gets only as
-        many as it handles in about a second. After a failure the function is called again for these records. Each
-        running process needs its own `transactional_id`.
+        The results of up to `max_records` records and their offsets are one transaction. It ends earlier if it would
+        exceed a limit of the broker. A slow function gets only as many records as it handles in about a second. After a
+        failure the function is called again for these records. Each running process needs its own `transactional_id`.
         """
         if not self._start.group or max_records < 1:
             raise ValueError("transform needs a group, and max_records of at least 1")
+        if self._owner is not None:
+            raise ValueError("a subscription is read only once; subscribe again")
         self._start.transactional = True
-        self._begin()
-        try:
+        with self._loop(), self._inside():
             count = 1
             while records := self._next(count):
-                request = log.TransactRequest(
-                    transactional_id=transactional_id,
-                    group=self._start.group,
-                    membership=self._reading.membership,
-                    commits=to_positions({(each.topic, each.partition): each.offset + 1 for each in records}),
+                template = log.TransactRequest(
+                    transactional_id=transactional_id, group=self._start.group, membership=self._reading.membership
                 )
-                began = time.monotonic()
-                add_messages(request, (message for record in records for message in function(record)))
-                count = min(_records_per_transaction(count, len(records), time.monotonic() - began), max_records)
-                self._transact(request)
-        finally:
-            self.close()
+                seconds = self._transform(records, function, TransactionPacker(template))
+                count = min(records_per_transaction(count, len(records), seconds), max_records)
 
     def commit(self) -> None:
         """Commits now, including the current record, and waits for the broker. Raises LograftError if that fails."""
         if not self._start.group or self._stream is None:
-            raise ValueError("commit needs a group, and is called inside the loop")
-        self._mark_handled()
-        self._await_commits(self._stream)
+            raise ValueError("commit needs a group, and is called inside the loop or after a poll")
+        with self._inside():
+            self._mark_handled()
+            self._stream.await_commits(self._reading)
+
+    def assignment(self) -> list[Partition]:
+        """The (topic, partition) pairs that this subscription reads now. Empty until reading has begun."""
+        return sorted(self._reading.assigned)
+
+    def seek(self, topic: str, partition: int, offset: int) -> None:
+        """Continues an assigned partition at this offset. The records that you hold from there on are not committed."""
+        if offset < 0:
+            raise ValueError(f"the offset {offset} is negative")
+        self._seek([(topic, partition)], log.SubscribeRequest.SeekTarget(offset=offset))
+
+    def seek_to_beginning(self, partitions: Iterable[Partition] | None = None) -> None:
+        """Continues at the oldest record of these partitions, or of all assigned ones."""
+        self._seek(partitions, log.SubscribeRequest.SeekTarget(end="OFFSET_RESET_EARLIEST"))
+
+    def seek_to_end(self, partitions: Iterable[Partition] | None = None) -> None:
+        """Continues after the newest record of these partitions, or of all assigned ones."""
+        self._seek(partitions, log.SubscribeRequest.SeekTarget(end="OFFSET_RESET_LATEST"))
+
+    def seek_to_time(self, time: datetime | float, partitions: Iterable[Partition] | None = None) -> None:
+        """Continues at the first record at or after a time, which is a datetime or milliseconds since 1970."""
+        self._seek(partitions, log.SubscribeRequest.SeekTarget(timestamp_ms=epoch_ms(time)))
+
+    def pause(self, partitions: Iterable[Partition] | None = None) -> None:
+        """Returns no more records of these partitions, or of all assigned ones, until they are resumed or reassigned."""
+        chosen = self._choose("pause", partitions)
+        self._reading.pause(chosen)
+
+    def resume(self, partitions: Iterable[Partition] | None = None) -> None:
+        """Continues these paused partitions, or all of them. Other partitions are ignored."""
+        self._reading.resume(self._reading.assigned if partitions is None else set(partitions))
+
+    @property
+    def has_ended(self) -> bool:
+        """True once no more records come: after :meth:`stop`, `until_end`, `idle_timeout` or a failure."""
+        return self._is_stopped and self._stream is None
 
     def stop(self) -> None:
         """Ends the loop after the current record, which is committed. Safe in a signal handler and from any thread."""
@@ -104,52 +181,123 @@ class Subscription:
     def close(self, timeout: float | None = None) -> None:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
-        stream = self._stream
-        if stream is None or self._owner is not threading.current_thread():
+        stream, owner = self._stream, self._owner
+        if stream is None or self._is_inside or (owner and owner.is_alive() and owner is not threading.current_thread()):
             return
-        try:
-            self._reading.commit()
-            stream.finish()
-            seconds = _CLOSE_TIMEOUT if timeout is None else min(timeout, _CLOSE_TIMEOUT)
-            deadline = time.monotonic() + seconds
-            while self._start.group and not stream.has_ended:
-                if time.monotonic() > deadline:
-                    raise LograftError("REQUEST_TIMED_OUT", f"no answer within {seconds:.2g} s")
-                if response := stream.receive(_TICK):
-                    self._reading.on_response(log.SubscribeResponse(committed=response.committed))
-        except LograftError as error:
-            LOG.warning("the last offsets may not be committed: %s", error)
-        finally:
-            self._disconnect()
+        self._current = []  # A commit in on_revoke must not include them.
+        with self._inside(), contextlib.ExitStack() as steps:
+            steps.callback(self._leave, stream, _CLOSE_TIMEOUT if timeout is None else min(timeout, _CLOSE_TIMEOUT))
+            if self._reading.assigned:
+                self._callbacks.on_revoke(self.assignment())
 
-    def _begin(self) -> None:
-        if self._owner is not None:
+    def _is_caller(self) -> bool:
+        """True if this thread is in the middle of reading, so that it cannot wait for the end of that."""
+        if self._owner is not threading.current_thread():
+            return False
+        return self._is_looping or self._is_inside or (bool(self._current) and _process.is_in_signal_handler())
+
+    def _is_busy(self) -> bool:
+        """True while another thread reads. One that has outlasted the poll interval may never come back."""
+        owner = self._owner
+        if owner is None or owner is threading.current_thread() or not owner.is_alive():
+            return False
+        is_in_time = time.monotonic() - self._taken_at < min(self._pace.interval, DEFAULT_TIMEOUTS["max_poll_interval"])
+        return self._is_inside or (is_in_time and (self._is_looping or bool(self._current)))
+
+    def _commit_handled(self, timeout: float) -> None:
+        """Commits without the current record, if this thread may do so now. The end of the loop reports a failure."""
+        if self._stream is not None and self._owner is threading.current_thread() and not self._is_inside:
+            with self._inside(), contextlib.suppress(LograftError):
+                self._stream.await_commits(self._reading, min(timeout, _CLOSE_TIMEOUT))
+
+    def _put_back(self) -> None:
+        """Undoes the last poll, whose records have not reached the application."""
+        self._reading.put_back(self._current)
+        self._current, self._taken_count = [], 0
+
+    @contextlib.contextmanager
+    def _loop(self) -> Iterator[None]:
+        if self._has_looped:
             raise ValueError("a subscription is read only once; subscribe again")
         self._owner = threading.current_thread()
-
-    def _next(self, count: int) -> list[Record]:
-        """Waits for records. Empty once the subscription is stopped."""
-        wait = 0.0
-        while not self._is_stopped:
+        self._has_looped = self._is_looping = True
+        try:
+            yield
+        finally:
             try:
-                self._receive(self._stream or self._connect(), wait)
-            except LograftError as error:
-                self._recover(error, self._retries.allows(error))
-                continue
-            if time.monotonic() >= self._commit_due:
-                self._reading.commit()
-                self._commit_due = time.monotonic() + _COMMIT_INTERVAL
-            if records := self._reading.take(count, time.monotonic()):
-                return records
-            wait = _TICK
-        return []
+                self.close()
+            finally:
+                self._is_looping = False
 
-    def _connect(self) -> QueuedStream[log.SubscribeResponse]:
-        stream = self._stream = QueuedStream(self._connection.open(), "LogService/Subscribe", log.SubscribeResponse)
-        if not self._start.group:
+    @contextlib.contextmanager
+    def _inside(self) -> Iterator[None]:
+        was_inside, self._is_inside = self._is_inside, True
+        try:
+            yield
+        finally:
+            self._is_inside = was_inside
+
+    def _next(self, count: int, deadline: float = math.inf) -> list[Record]:
+        """Waits for records. Empty after the deadline, and once the subscription is stopped."""
+        # This runs for each record, for which a context manager would cost too much.
+        was_inside, self._is_inside = self._is_inside, True
+        try:
+            now = time.monotonic()
+            if self._idle_since is None:
+                self._idle_since = now
+                self._pace.on_handled(self._taken_count, now - self._taken_at if self._taken_count else 0.0)
+            wait = 0.0
+            while not self._is_stopped:
+                self._receive(wait)
+                now = time.monotonic()
+                if self._stream is not None and not self._is_stopped:
+                    self._show_progress(now)
+                    if records := self._reading.take(min(count, self._pace.records_max), now):
+                        self._taken_count, self._taken_at, self._idle_since = len(records), now, None
+                        return records
+                if self._reading.is_at_end or now - self._idle_since >= self._idle_timeout:
+                    self.stop()
+                if now >= deadline:
+                    break
+                wait = min(TICK, deadline - now)
+            return []
+        finally:
+            self._is_inside = was_inside
+
+    def _show_progress(self, now: float) -> None:
+        if self._pace.is_progress_due(now) and self._start.group and self._stream is not None:
+            self._reading.commit()
+            if self._reading.holds_credit:
+                self._stream.show_progress()
+
+    def _receive(self, wait: float) -> None:
+        """Takes in all responses that are there, so that a revocation does not wait behind buffered records."""
+        try:
+            stream = self._stream or self._connect()
+            while response := stream.next_response(wait):
+                if response is stream.first_response and not self._accepts_broker(stream):
+                    return self._disconnect()
+                self._retries.succeeded()
+                self._reading.on_response(response)
+                wait = 0.0
+            if stream.has_ended:
+                raise LograftError("UNAVAILABLE", f"{stream.link.address} ended the stream")
+        except LograftError as error:
+            self._recover(error, self._retries.allows(error))
+
+    def _connect(self) -> SubscribeStream:
+        stream = self._stream = SubscribeStream(self._connection.open(), self._on_failure)
+        has_group, previous = bool(self._start.group), self._reading
+        if not has_group:
             self._update_start_positions(stream.link)
-        self._reading = Reading(stream.send, bool(self._start.group), GrowingCredit() if self._grows else None)
-        stream.send(log.SubscribeRequest(start=self._start))
+        request = log.SubscribeRequest(start=self._start)
+        if has_group and self._expects_old_broker and not self._start.release_timeout_ms:
+            request.start.release_timeout_ms = _OLD_RELEASE_TIMEOUT_MS
+        stream.send(request)
+        credit = GrowingCredit() if self._grows else None
+        self._reading = Reading(stream.send, has_group, credit, self._callbacks, commits_start=self._start.resolve_positions)
+        if not has_group:
+            self._reading.continue_from(previous)
         return stream
 
     def _update_start_positions(self, link: Link) -> None:
@@ -162,75 +310,131 @@ class Subscription:
         self._start.positions.extend(to_positions(added | resumed))
         self._start.topic_ids.update(self._changes.first_ids())
 
-    def _receive(self, stream: QueuedStream[log.SubscribeResponse], wait: float) -> None:
-        """Takes in all responses that are there, so that a revocation does not wait behind buffered records."""
-        while response := self._deferred.pop(0) if self._deferred else stream.receive(wait):
-            self._retries.succeeded()
-            self._reading.on_response(response)
-            if self._start.resolve_positions:
-                # Without a commit, the next stream would begin at a later end of the log.
-                for at in response.assigned:
-                    if at.offset >= 0:
-                        self._reading.advance((at.topic, at.partition), at.offset)
-                self._reading.commit()
-            wait = 0.0
-        if stream.has_ended:
-            raise LograftError("UNAVAILABLE", f"{stream.link.address} ended the stream")
+    def _accepts_broker(self, stream: SubscribeStream) -> bool:
+        """Returns False if an old broker needs another start message. Raises LograftError if it would ignore an option."""
+        was_expected, self._expects_old_broker = self._expects_old_broker, stream.is_old
+        if not stream.is_old or not self._start.report_start:
+            return True
+        for name, is_used in (
+            ("until_end", self._start.until_end),
+            ("a start time", self._start.HasField("start_time_ms")),
+            ("max_poll_interval", self._pace.interval not in (math.inf, DEFAULT_TIMEOUTS["max_poll_interval"])),
+            ("session_timeout", stream.link.session_timeout != DEFAULT_TIMEOUTS["session_timeout"]),
+        ):
+            if is_used:
+                raise _unsupported(name, stream)
+        return was_expected or not self._start.group or self._start.release_timeout_ms > 0
+
+    def _on_failure(self, error: LograftError) -> None:
+        """Reports at once what the owner would notice only when its handler returns."""
+        if self._idle_since is None:
+            LOG.warning("the subscription's stream ended while records were being handled: %s", error)
 
     def _mark_handled(self) -> None:
         for record in self._current:
             self._reading.advance((record.topic, record.partition), record.offset + 1)
         self._current = []
 
-    def _await_commits(self, stream: QueuedStream[log.SubscribeResponse]) -> None:
-        self._reading.commit_failure = None
-        self._reading.commit()
-        deadline = time.monotonic() + _COMMIT_TIMEOUT
-        while self._reading.unanswered_commits > 0:
-            if time.monotonic() > deadline or stream.has_ended:
-                raise LograftError("REQUEST_TIMED_OUT", "the commit was not answered")
-            if response := stream.receive(_TICK):
-                # The application still works on a record, so no partition may be released yet.
-                self._reading.on_response(log.SubscribeResponse(committed=response.committed))
-                response.ClearField("committed")
-                self._deferred.append(response)
-        if self._reading.commit_failure:
-            raise self._reading.commit_failure
+    def _seek(self, partitions: Iterable[Partition] | None, target: log.SubscribeRequest.SeekTarget) -> None:
+        if self._start.transactional:
+            raise ValueError("transform cannot seek, because it would write the results of a record twice or never")
+        chosen = self._choose("seek", partitions)
+        self._current = [at for at in self._current if (at.topic, at.partition) not in chosen or at.offset < target.offset]
+        self._reading.seek(dict.fromkeys(chosen, target))
+        # The next read reports a failed stream. It then repeats the seek, or tells a group member that it lost the partition.
+        with self._inside(), contextlib.suppress(LograftError):
+            if self._stream is not None:
+                self._stream.await_seeks(self._reading)
 
-    def _transact(self, request: log.TransactRequest) -> None:
+    def _choose(self, call: str, partitions: Iterable[Partition] | None) -> set[Partition]:
+        """Checks the partitions of a call. Without a group they are assigned at once, so the call may precede the loop."""
+        if not self._start.group and not self._is_inside:
+            self._await_assignment()
+        if self._stream is not None and self._stream.is_old:
+            raise _unsupported(call, self._stream)
+        chosen = set(self._reading.assigned if partitions is None else partitions)
+        if others := chosen - self._reading.assigned:
+            raise ValueError(f"{call} needs assigned partitions, and {sorted(others)} are not; see assignment() and on_assign")
+        if partitions is None and self._owner is None:
+            raise ValueError(f"a group has assigned no partitions before reading begins; call {call} in on_assign")
+        return chosen
+
+    def _await_assignment(self) -> None:
+        self._owner = self._owner or threading.current_thread()
+        deadline = time.monotonic() + _ASSIGNMENT_TIMEOUT
+        with self._inside():
+            while not self._reading.assigned and not self._is_stopped:
+                if time.monotonic() > deadline:
+                    raise LograftError("REQUEST_TIMED_OUT", f"no partitions were assigned within {_ASSIGNMENT_TIMEOUT:g} s")
+                self._receive(TICK)
+
+    def _transform(
+        self, records: list[Record], function: Callable[[Record], Iterable[Message]], packer: TransactionPacker
+    ) -> float:
+        """Writes the results of the records, up to a stop or a failed transaction. Returns the function's seconds."""
+        seconds = 0.0
+        for record in records:
+            began = time.monotonic()
+            self._show_progress(began)
+            full = packer.add(record, function(record))
+            seconds += time.monotonic() - began
+            if full and not self._transact(full):
+                return seconds
+            if self._is_stopped:
+                break
+        if last := packer.take():
+            self._transact(last)
+        return seconds
+
+    def _transact(self, request: log.TransactRequest) -> bool:
+        """Returns False if the transaction failed. The next stream then begins after the last one that was committed."""
         assert self._stream is not None
         try:
+            self._show_progress(time.monotonic())
             # The commit of a start position must not overtake the transaction.
-            self._await_commits(self._stream)
+            self._stream.await_commits(self._reading)
             transact(self._stream.link, request)
             self._has_missed_topic = False
+            return True
         except LograftError as error:
             # The next stream has no records of a deleted topic. So if a topic is missing again, it is one of the results.
             is_first_miss = error.code in MISSING and not self._has_missed_topic
             self._has_missed_topic = error.code in MISSING
             is_retried = is_first_miss or self._retries.allows(error) or error.code in (*FENCED, "TRANSACTION_ABORTED")
-            # The next stream begins after the last transaction that was committed.
             self._recover(error, is_retried)
+            return False
 
     def _recover(self, error: LograftError, is_retried: bool) -> None:
         if self._stream is not None and error.retriable:
             self._connection.avoid(self._stream.link)
         self._disconnect()
+        self._reading.on_stream_end()
         if not is_retried:
+            self.stop()
             raise error
         time.sleep(self._retries.pause("reading", error))
+
+    def _leave(self, stream: SubscribeStream, timeout: float) -> None:
+        try:
+            self._reading.commit()
+            if self._start.group:
+                stream.leave(self._reading, timeout)
+        except LograftError as error:
+            LOG.warning("the last offsets may not be committed: %s", error)
+        finally:
+            self._reading.assigned.clear()
+            self._disconnect()
 
     def _disconnect(self) -> None:
         if self._stream is not None:
             self._stream.close()
         self._stream = None
-        self._deferred.clear()
 
 
-def _records_per_transaction(before: int, handled: int, seconds: float) -> int:
-    """Keeps transactions short, because partitions are released only between them.
+def _check_count(max_records: int) -> None:
+    if max_records < 1:
+        raise ValueError(f"max_records {max_records} is below 1")
 
-    A member that releases too late is fenced and joins again, which would make the next member release too late.
-    The count grows only step by step, because a few fast records say little about the next ones.
-    """
-    return max(1, min(max(before, 2 * handled), int(handled * _TRANSFORM_SECONDS / max(seconds, 1e-9))))
+
+def _unsupported(feature: str, stream: SubscribeStream) -> LograftError:
+    return LograftError("UNSUPPORTED_VERSION", f"{feature} needs brokers of version 0.7.0, and {stream.link.address} is older")

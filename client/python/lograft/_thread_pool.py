@@ -50,13 +50,13 @@ class ThreadPool:
 
 def _serve(calls: _Calls, idle: threading.Semaphore) -> None:
     while submitted := calls.get():
-        _run(*submitted)
+        run_into(*submitted)
         del submitted  # The call may refer to the owner of the pool, which could then not be collected.
         idle.release()
     calls.put(None)
 
 
-def _run(future: Future[_T], call: Callable[[], _T]) -> None:
+def run_into(future: Future[_T], call: Callable[[], _T]) -> None:
     if future.set_running_or_notify_cancel():
         try:
             future.set_result(call())

@@ -2,13 +2,14 @@
 
 import contextlib
 import functools
+import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
 
 from ._connection import LOG, Connection, Retries
 from ._errors import LograftError, of_failure
-from ._handling import Delivery, Handling, UnusableHandler
+from ._handling import CALLED_BY, Delivery, Handling, UnusableHandler
 from ._records import from_wire
 from ._stream import QueuedStream
 from ._thread_pool import ThreadPool
@@ -16,7 +17,6 @@ from .v1 import log_service_pb2 as log
 
 _TICK = 0.1
 _CLOSE_TIMEOUT = 10.0
-_HEARTBEAT_INTERVAL = 5.0
 
 
 class Worker:
@@ -28,6 +28,11 @@ class Worker:
         self._retries = Retries()
         self._is_stopped = False
         self._fault: BaseException | None = None
+        self._owner: threading.Thread | None = None
+        """The thread that is in :meth:`process`."""
+        self._handling_threads: set[threading.Thread] = set()
+        self._running: set[Future[None]] = set()
+        """The jobs of all streams, also of broken ones."""
 
     def process(self, handler: Callable[[Delivery], object], *, concurrency: int = 1, renew: bool = True) -> None:
         """Runs the handler for each record, on this many threads, until :meth:`stop` is called.
@@ -40,70 +45,91 @@ class Worker:
         if concurrency < 1:
             raise ValueError(f"concurrency {concurrency} is below 1")
         self._start.renew_manually = not renew
-        with contextlib.closing(Handling(handler)) as handling:
-            self._work(handling, concurrency)
+        self._owner = threading.current_thread()
+        try:
+            with contextlib.closing(Handling(handler)) as handling:
+                with contextlib.closing(ThreadPool(concurrency, "lograft-worker")) as pool:
+                    self._work(handling, pool, concurrency)
+        finally:
+            self._owner = None
         if self._fault is not None:
             raise self._fault
-
-    def _work(self, handling: Handling, concurrency: int) -> None:
-        while not self._is_stopped:
-            link = self._connection.open()
-            link.promise_heartbeats()
-            stream = QueuedStream(link, "LogService/Work", log.WorkResponse)
-            try:
-                self._serve(stream, handling, concurrency)
-            except LograftError as error:
-                if not self._retries.allows(error):
-                    raise
-                self._connection.avoid(stream.link)
-                time.sleep(self._retries.pause("working", error))
-            finally:
-                stream.close()
 
     def stop(self) -> None:
         """Takes no more records. :meth:`process` returns once the running handlers have ended."""
         self._is_stopped = True
 
-    def _serve(self, stream: QueuedStream[log.WorkResponse], handling: Handling, concurrency: int) -> None:
-        """Even if the stream fails, its handlers end first, so that they never overlap with those of the next."""
+    def _is_caller(self) -> bool:
+        """True in a handler of this worker, which cannot wait for its own end."""
+        return CALLED_BY.get() is self and self._owner is not None
 
-        def run(delivery: log.WorkDelivery) -> None:
-            # An error that is no Exception, such as SystemExit, must not leave the record leased.
-            settle = log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason="the handler was ended")
+    def _is_busy(self) -> bool:
+        """A signal handler that has interrupted :meth:`process` can wait only for the handlers."""
+        return bool(self._handling_threads) or self._owner not in (None, threading.current_thread())
+
+    def _work(self, handling: Handling, pool: ThreadPool, concurrency: int) -> None:
+        while not self._is_stopped:
+            stream = QueuedStream(self._connection.open(), "LogService/Work", log.WorkResponse, lambda _: log.WorkRequest())
             try:
-                settle = handling.outcome(Delivery(from_wire(delivery.record), delivery.attempt))
-            except UnusableHandler as error:
-                settle = log.WorkRequest.Settle(action="WORK_ACTION_UNTRIED")
-                self._fault = error
+                self._serve(stream, handling, pool, concurrency)
+            except LograftError as error:
+                if not self._retries.allows(error):
+                    raise
+                self._connection.avoid(stream.link)
+                time.sleep(self._retries.pause("working", error))
+            except (KeyboardInterrupt, SystemExit):
                 self.stop()
-            except BaseException as error:
-                # The stream stays open until the other handlers have settled their records.
-                self._fault = error
-                self.stop()
+                pool.close()
+                with contextlib.suppress(LograftError):
+                    self._leave(stream)
+                raise
             finally:
-                settle.id = delivery.id
-                stream.send(log.WorkRequest(settle=[settle], credit=0 if self._is_stopped else 1))
+                stream.close()
 
-        stream.send(log.WorkRequest(start=self._start, credit=concurrency))
-        running: list[Future[None]] = []
-        heartbeat_due = time.monotonic() + _HEARTBEAT_INTERVAL
-        with contextlib.closing(ThreadPool(concurrency, "lograft-worker")) as pool:
-            while not self._is_stopped or running:
-                if time.monotonic() >= heartbeat_due:
-                    # gRPC's pings go on while a handler holds the interpreter, but they do not pass a proxy.
-                    stream.send(log.WorkRequest())
-                    heartbeat_due = time.monotonic() + _HEARTBEAT_INTERVAL
-                for delivery in self._receive(stream):
-                    if self._is_stopped:
-                        untried = log.WorkRequest.Settle(id=delivery.id, action="WORK_ACTION_UNTRIED")
-                        stream.send(log.WorkRequest(settle=[untried]))
-                    else:
-                        running.append(pool.submit(functools.partial(run, delivery)))
-                for ended in [each for each in running if each.done()]:
-                    running.remove(ended)
-                    ended.result()
-                if stream.has_ended:
-                    raise LograftError("UNAVAILABLE", f"{stream.link.address} ended the stream")
+    def _serve(self, stream: QueuedStream[log.WorkResponse], handling: Handling, pool: ThreadPool, concurrency: int) -> None:
+        """Jobs of broken streams keep their threads. This stream gets the credit for each of them when it ends."""
+        inherited = set(self._running)
+        stream.send(log.WorkRequest(start=self._start, credit=max(0, concurrency - len(inherited))))
+        owed = min(0, concurrency - len(inherited))
+        while not self._is_stopped or self._running:
+            for delivery in self._receive(stream):
+                if self._is_stopped:
+                    stream.send(log.WorkRequest(settle=[_untried(delivery)]))
+                else:
+                    self._running.add(pool.submit(functools.partial(self._run, stream, handling, delivery)))
+            ended = {each for each in self._running if each.done()}
+            self._running -= ended
+            owed += len(ended & inherited)
+            if owed > 0 and not self._is_stopped:
+                stream.send(log.WorkRequest(credit=owed))
+                owed = 0
+            for each in ended:
+                each.result()
+            if stream.has_ended:
+                raise LograftError("UNAVAILABLE", f"{stream.link.address} ended the stream")
+        self._leave(stream)
+
+    def _run(self, stream: QueuedStream[log.WorkResponse], handling: Handling, delivery: log.WorkDelivery) -> None:
+        """Runs on a thread of the pool. It takes no lock that a signal handler could have interrupted."""
+        CALLED_BY.set(self)
+        self._handling_threads.add(threading.current_thread())
+        settle = _untried(delivery)
+        try:
+            if not self._is_stopped:
+                settle = handling.outcome(Delivery(from_wire(delivery.record), delivery.attempt))
+        except BaseException as error:
+            # An error that is no Exception, such as SystemExit, must not leave the record leased.
+            if not isinstance(error, UnusableHandler):
+                settle = log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason="the handler was ended")
+            # The stream stays open until the other handlers have settled their records.
+            self._fault = error
+            self.stop()
+        finally:
+            settle.id = delivery.id
+            stream.send(log.WorkRequest(settle=[settle], credit=0 if self._is_stopped else 1))
+            self._handling_threads.discard(threading.current_thread())
+
+    def _leave(self, stream: QueuedStream[log.WorkResponse]) -> None:
         stream.finish()
         deadline = time.monotonic() + _CLOSE_TIMEOUT
         while not stream.has_ended:
@@ -121,4 +147,10 @@ class Worker:
         for result in response.settled:
             if result.HasField("failure"):
                 LOG.warning("a record may be delivered again: %s", of_failure(result.failure))
+        if response.lost:
+            LOG.warning("the leases of %d records ended before their handlers; they are delivered again", len(response.lost))
         return list(response.deliveries)
+
+
+def _untried(delivery: log.WorkDelivery) -> log.WorkRequest.Settle:
+    return log.WorkRequest.Settle(id=delivery.id, action="WORK_ACTION_UNTRIED")

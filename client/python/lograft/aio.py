@@ -14,6 +14,7 @@ import contextlib
 import functools
 import inspect
 import math
+import queue
 import threading
 import time
 import weakref
@@ -21,12 +22,14 @@ from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Gene
 from concurrent.futures import Future
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from . import _admin, _cluster, _subscription, _worker
-from ._handling import Delivery, check_handler
-from ._records import Message, Published, Record
-from ._thread_pool import ThreadPool
+from . import _admin, _cluster, _named_producer, _subscription, _worker
+from ._handling import CALLED_BY, Delivery, check_handler
+from ._publisher import Publisher
+from ._reading import Callback
+from ._records import Message, Partition, Published, Record
+from ._thread_pool import ThreadPool, run_into
 
-__all__ = ["Admin", "Cluster", "Subscription", "Worker", "connect"]
+__all__ = ["Admin", "Cluster", "NamedProducer", "Subscription", "Worker", "connect"]
 
 _P = ParamSpec("_P")
 _T = TypeVar("_T")
@@ -86,6 +89,15 @@ class Admin:
     describe_group = _on_thread(_admin.Admin.describe_group)
     create_queue = _on_thread(_admin.Admin.create_queue)
     describe_queue = _on_thread(_admin.Admin.describe_queue)
+    list_topics = _on_thread(_admin.Admin.list_topics)
+    alter_topic = _on_thread(_admin.Admin.alter_topic)
+    add_partitions = _on_thread(_admin.Admin.add_partitions)
+    delete_topic = _on_thread(_admin.Admin.delete_topic)
+    list_groups = _on_thread(_admin.Admin.list_groups)
+    set_group_offsets = _on_thread(_admin.Admin.set_group_offsets)
+    delete_group = _on_thread(_admin.Admin.delete_group)
+    list_queues = _on_thread(_admin.Admin.list_queues)
+    delete_queue = _on_thread(_admin.Admin.delete_queue)
 
 
 class _Acknowledgement:
@@ -101,8 +113,8 @@ class _Acknowledgement:
 def _sending(
     publish: "Callable[Concatenate[Any, _P], Future[Published]]",
 ) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, Awaitable[Published]]]:
-    async def send(self: "Cluster", /, *arguments: _P.args, **options: _P.kwargs) -> Awaitable[Published]:
-        """Queues a record, with the arguments of :meth:`lograft.Cluster.publish`. Waits only while the buffer is full.
+    async def send(self: "_Producer", /, *arguments: _P.args, **options: _P.kwargs) -> Awaitable[Published]:
+        """Queues a record, with the arguments of the blocking `publish`. Waits only while the buffer is full.
 
         Await the result to learn where the record was written, or call :meth:`flush`.
         """
@@ -119,7 +131,7 @@ def _sending(
 def _acknowledged(
     send: Callable[Concatenate[Any, _P], Coroutine[Any, Any, Awaitable[Published]]],
 ) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, Published]]:
-    async def publish(self: "Cluster", /, *arguments: _P.args, **options: _P.kwargs) -> Published:
+    async def publish(self: "_Producer", /, *arguments: _P.args, **options: _P.kwargs) -> Published:
         """As :meth:`send`, and waits until the record is written. Cancelling does not take a queued record back."""
         return await (await send(self, *arguments, **options))
 
@@ -131,7 +143,14 @@ def _subscribing(
 ) -> "Callable[Concatenate[Any, _P], Subscription]":
     def subscribe(self: "Cluster", /, *arguments: _P.args, **options: _P.kwargs) -> "Subscription":
         """Returns records for `async for`, with the arguments of :meth:`lograft.Cluster.subscribe`."""
-        subscription = Subscription(blocking(self._blocking, *arguments, **options))
+
+        def call_back(callback: Callback, partitions: list[Partition]) -> None:
+            subscription._call_back(callback, partitions)
+
+        for name in "on_assign", "on_revoke", "on_lost":
+            if callable(callback := options.get(name)):
+                options[name] = functools.partial(call_back, callback)
+        subscription: Subscription = Subscription(blocking(self._blocking, *arguments, **options))
         self._subscriptions.add(subscription)
         return subscription
 
@@ -145,32 +164,14 @@ def _current_sender() -> object:
         return threading.current_thread()
 
 
-class Cluster:
-    """As :class:`lograft.Cluster`, for one event loop."""
+class _Producer:
+    """What a cluster and a named producer have in common."""
 
-    def __init__(self, blocking: _cluster.Cluster) -> None:
+    def __init__(self, blocking: _cluster.Cluster | _named_producer.NamedProducer) -> None:
         self._blocking = blocking
-        self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
         self._turn = asyncio.Lock()
         """Keeps the order of tasks that wait for room."""
-        self._calls = asyncio.Semaphore(_CALLS_MAX)
-        self.admin = Admin(blocking.admin)
         blocking._publisher.current_sender = _current_sender
-
-    async def __aenter__(self) -> "Cluster":
-        return self
-
-    async def __aexit__(self, *exception: object) -> None:
-        await self.close()
-
-    send = _sending(_cluster.Cluster.publish)
-    publish = _acknowledged(_sending(_cluster.Cluster.publish))
-    subscribe = _subscribing(_cluster.Cluster.subscribe)
-    transact = _on_thread(_cluster.Cluster.transact)
-
-    def queue(self, name: str, *topics: str) -> "Worker":
-        """As :meth:`lograft.Cluster.queue`."""
-        return Worker(self._blocking.queue(name, *topics))
 
     def flush(self, timeout: float | None = None) -> Coroutine[Any, Any, None]:
         """As :meth:`lograft.Cluster.flush`, with tasks for threads. A cancelled flush leaves failures to the next."""
@@ -179,53 +180,168 @@ class Cluster:
 
     async def _flush(self, timeout: float | None, sender: object) -> None:
         self._blocking._connection.check_process()
-        publisher = self._blocking._publisher
-        try:
-            await asyncio.wait_for(asyncio.wrap_future(publisher.flushed()), timeout)
-        except asyncio.TimeoutError:
-            publisher.raise_if_waiting()
-        publisher.raise_failure(sender)
+        await _flush(self._blocking._publisher, timeout, sender)
+
+
+async def _flush(publisher: Publisher, timeout: float | None, sender: object) -> None:
+    try:
+        await asyncio.wait_for(asyncio.wrap_future(publisher.flushed()), timeout)
+    except asyncio.TimeoutError:
+        publisher.raise_if_waiting()
+    publisher.raise_failure(sender)
+
+
+class NamedProducer(_Producer):
+    """As :class:`lograft.NamedProducer`, with `send` and `publish` as in :class:`Cluster`."""
+
+    async def __aenter__(self) -> "NamedProducer":
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close()
+
+    send = _sending(_named_producer.NamedProducer.publish)
+    publish = _acknowledged(_sending(_named_producer.NamedProducer.publish))
 
     async def close(self, timeout: float | None = None) -> None:
+        """As :meth:`lograft.NamedProducer.close`."""
+        if not self._blocking._connection.is_inherited:
+            await asyncio.wrap_future(self._blocking._publisher.closed(math.inf if timeout is None else timeout))
+            self._blocking._publisher.raise_failure(_current_sender())
+
+
+class Cluster(_Producer):
+    """As :class:`lograft.Cluster`, for one event loop."""
+
+    _blocking: _cluster.Cluster
+
+    def __init__(self, blocking: _cluster.Cluster) -> None:
+        super().__init__(blocking)
+        self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
+        self._calls = asyncio.Semaphore(_CALLS_MAX)
+        self._finishing: asyncio.Task[None] | None = None
+        """Closes the cluster after the handler that has asked for that."""
+        self.admin = Admin(blocking.admin)
+
+    async def __aenter__(self) -> "Cluster":
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        # The block has ended, so no loop of this task continues, even if its iterator still exists.
+        for subscription in self._subscriptions:
+            if subscription._task is asyncio.current_task():
+                subscription._iterator = None
+        await self.close()
+
+    send = _sending(_cluster.Cluster.publish)
+    publish = _acknowledged(_sending(_cluster.Cluster.publish))
+    subscribe = _subscribing(_cluster.Cluster.subscribe)
+    transact = _on_thread(_cluster.Cluster.transact)
+    last_sequences = _on_thread(_cluster.Cluster.last_sequences)
+
+    def named_producer(self, name: str) -> NamedProducer:
+        """As :meth:`lograft.Cluster.named_producer`."""
+        return NamedProducer(self._blocking.named_producer(name))
+
+    def queue(self, name: str, *topics: str | Iterable[str]) -> "Worker":
+        """As :meth:`lograft.Cluster.queue`."""
+        return Worker(self._blocking.queue(name, *topics))
+
+    def close(self, timeout: float | None = None) -> Coroutine[Any, Any, None]:
         """As :meth:`lograft.Cluster.close`. Cancelling fails the records that still wait, and logs their number."""
+        return self._close(timeout, _current_sender())
+
+    async def _close(self, timeout: float | None, caller: object) -> None:
         if self._blocking._connection.is_inherited:
             return
-        publisher = self._blocking._publisher
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         self._blocking._stop()
+        if self._blocking._is_caller() or any(each._is_caller(caller) for each in self._subscriptions):
+            self._finishing = self._finishing or asyncio.create_task(self._finish(deadline, None))
+            for publisher in self._blocking._publishers():
+                await _flush(publisher, None if timeout is None else deadline - time.monotonic(), caller)
+            return
+        publishers = self._blocking._publishers()
         try:
-            await asyncio.gather(*(each.close(timeout) for each in self._subscriptions))
-            await asyncio.wrap_future(publisher.closed(deadline - time.monotonic()))
+            await self._finish(deadline, caller)
         except asyncio.CancelledError:
-            publisher.closed(0.0)
+            for publisher in publishers:
+                publisher.closed(0.0)
             raise
-        publisher.raise_failure(_current_sender())
+        for publisher in publishers:
+            publisher.raise_failure(caller)
+
+    async def _finish(self, deadline: float, caller: object) -> None:
+        subscriptions, workers = list(self._subscriptions), self._blocking._readers()[1]
+        while _cluster.keeps_waiting(
+            any(each._is_busy(caller) for each in subscriptions) or any(each._is_busy() for each in workers), deadline
+        ):
+            await asyncio.sleep(_cluster.CLOSE_TICK)
+        try:
+            # A subscription that is still in a callback or a call would hold this up beyond the deadline.
+            seconds = max(0.0, deadline - time.monotonic())
+            with contextlib.suppress(asyncio.TimeoutError):
+                closing = asyncio.gather(*(each.close(seconds) for each in subscriptions))
+                await asyncio.wait_for(closing, None if seconds == math.inf else seconds + 1)
+        finally:
+            closed = [each.closed(deadline - time.monotonic()) for each in self._blocking._publishers()]
+        await asyncio.gather(*(asyncio.wrap_future(each) for each in closed))
+
+
+def _on_own_thread(method: Callable[Concatenate[Any, _P], _T]) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, _T]]:
+    """The same method for :class:`Subscription`."""
+
+    @functools.wraps(method)
+    async def call(self: "Subscription", /, *arguments: _P.args, **options: _P.kwargs) -> _T:
+        bound: Callable[..., _T] = getattr(self._blocking, method.__name__)
+        return await self._call(lambda: bound(*arguments, **options))
+
+    return call
 
 
 class Subscription:
-    """As :class:`lograft.Subscription`. A record whose task is cancelled is delivered again."""
+    """As :class:`lograft.Subscription`. A record whose task is cancelled is delivered again. Callbacks may be async."""
 
     def __init__(self, blocking: _subscription.Subscription) -> None:
         self._blocking = blocking
         # The blocking subscription belongs to one thread.
         self._thread = ThreadPool(1, "lograft-subscription", daemon=True)
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._nested_calls: queue.SimpleQueue[Callable[[], None] | None] | None = None
+        """While that thread waits for a callback or a transformation's function, it makes their calls."""
+        self._task: asyncio.Task[Any] | None = None
+        """The task that has asked for records last."""
+        self._iterator: weakref.ref[AsyncGenerator[Any, None]] | None = None
+        """It is gone as soon as the loop is left, although its clean-up runs later."""
         self._closing: Future[None] | None = None
         self._is_transforming = False
 
-    async def __aiter__(self) -> AsyncGenerator[Record, None]:
-        async with contextlib.aclosing(self.batches(1)) as batches:
-            async for batch in batches:
-                yield batch[0]
+    async def __aenter__(self) -> "Subscription":
+        return self
 
-    async def batches(self, max_records: int = 500) -> AsyncGenerator[list[Record], None]:
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close()
+
+    def __aiter__(self) -> AsyncGenerator[Record, None]:
+        return self._iterate(1, lambda records: records[0])
+
+    def batches(self, max_records: int = 500) -> AsyncGenerator[list[Record], None]:
         """Iterates over lists of records. Each step changes threads, so this is much cheaper than single records."""
-        batches = self._blocking.batches(max_records)
-        none: list[Record] = []
+        return self._iterate(max_records, lambda records: records)
+
+    async def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
+        """As :meth:`lograft.Subscription.poll`. If it is cancelled, the next poll returns its records."""
+        if self._closing is not None:
+            return []
+        self._task = asyncio.current_task()
+        polled: list[Record] = []
         try:
-            while self._closing is None and (records := await self._call(lambda: next(batches, none))):
-                yield records
-        finally:
-            await self.close()
+            await self._call(lambda: polled.extend(self._blocking.poll(timeout, max_records)))
+        except asyncio.CancelledError:
+            if self._closing is None:
+                self._thread.submit(lambda: self._blocking._put_back() if polled else None)
+            raise
+        return polled
 
     async def transform(
         self,
@@ -235,21 +351,30 @@ class Subscription:
         max_records: int = 500,
     ) -> None:
         """As :meth:`lograft.Subscription.transform`. The function may be async."""
-        on_loop: Callable[[Record], Future[Iterable[Message]]] = _on_this_loop(function)
+        on_loop = functools.partial(self._call_back, function)
         self._is_transforming = True
         try:
-            await self._call(
-                lambda: self._blocking.transform(
-                    transactional_id, lambda record: on_loop(record).result(), max_records=max_records
-                )
-            )
+            await self._call(lambda: self._blocking.transform(transactional_id, on_loop, max_records=max_records))
         finally:
             self._is_transforming = False
             await self.close()
 
-    async def commit(self) -> None:
-        """Commits now, including the current record, and waits for the broker."""
-        await self._call(self._blocking.commit)
+    commit = _on_own_thread(_subscription.Subscription.commit)
+    seek = _on_own_thread(_subscription.Subscription.seek)
+    seek_to_beginning = _on_own_thread(_subscription.Subscription.seek_to_beginning)
+    seek_to_end = _on_own_thread(_subscription.Subscription.seek_to_end)
+    seek_to_time = _on_own_thread(_subscription.Subscription.seek_to_time)
+    pause = _on_own_thread(_subscription.Subscription.pause)
+    resume = _on_own_thread(_subscription.Subscription.resume)
+
+    def assignment(self) -> list[Partition]:
+        """As :meth:`lograft.Subscription.assignment`."""
+        return self._blocking.assignment()
+
+    @property
+    def has_ended(self) -> bool:
+        """As :attr:`lograft.Subscription.has_ended`."""
+        return self._blocking.has_ended
 
     def stop(self) -> None:
         """Ends the loop after the current record, which is committed."""
@@ -258,17 +383,74 @@ class Subscription:
     async def close(self, timeout: float | None = None) -> None:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
-        if self._is_transforming:
-            return  # Its function may be the caller, and the transformation closes when it has stopped.
+        if self._is_transforming or self._is_called_back():
+            return  # The caller may be its function or a callback, and the subscription closes when it has stopped.
         if self._closing is None:
             self._closing = self._thread.submit(lambda: self._blocking.close(timeout))
             self._thread.finish()
         await asyncio.shield(asyncio.wrap_future(self._closing))
 
-    async def _call(self, step: Callable[[], _T]) -> _T:
+    def _iterate(self, max_records: int, present: Callable[[list[Record]], _T]) -> AsyncGenerator[_T, None]:
+        async def iterate() -> AsyncGenerator[_T, None]:
+            batches = self._blocking.batches(max_records)
+            none: list[Record] = []
+            try:
+                while self._closing is None:
+                    self._task = asyncio.current_task()
+                    if not (records := await self._call(lambda: next(batches, none))):
+                        break
+                    yield present(records)
+            finally:
+                await self.close()
+
+        iterator = iterate()
+        self._iterator = weakref.ref(iterator)
+        return iterator
+
+    def _is_looping(self) -> bool:
+        return self._closing is None and self._task is not None and bool(self._iterator and self._iterator())
+
+    def _is_called_back(self) -> bool:
+        return self._nested_calls is not None and CALLED_BY.get() is self
+
+    def _is_caller(self, caller: object) -> bool:
+        """True if this task is in the middle of reading, so that it cannot wait for the end of that."""
+        return self._is_called_back() or (self._task is caller and self._is_looping())
+
+    def _is_busy(self, caller: object) -> bool:
+        """True while another task reads."""
+        is_reading = self._task is not None and self._task is not caller and not self._task.done() and self._closing is None
+        is_left = self._iterator is not None and not self._is_looping()
+        return self._is_transforming or (is_reading and not is_left and self._blocking._is_busy())
+
+    def _call(self, step: Callable[[], _T]) -> "asyncio.Future[_T]":
+        self._loop = asyncio.get_running_loop()
+        if self._nested_calls is not None:
+            future: Future[_T] = Future()
+            self._nested_calls.put(functools.partial(run_into, future, step))
+            return asyncio.wrap_future(future)
         if self._closing is not None:
             raise ValueError("the subscription is closed")
-        return await asyncio.wrap_future(self._thread.submit(step))
+        return asyncio.wrap_future(self._thread.submit(step))
+
+    def _call_back(self, function: Callable[[_T], object], argument: _T) -> Any:
+        """Runs the application's function on the event loop, for the subscription's thread."""
+        calls: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+
+        async def run() -> object:
+            CALLED_BY.set(self)
+            outer, self._nested_calls = self._nested_calls, calls
+            try:
+                return await _finished(function(argument))
+            finally:
+                self._nested_calls = outer
+
+        assert self._loop is not None
+        result = asyncio.run_coroutine_threadsafe(run(), self._loop)
+        result.add_done_callback(lambda _: calls.put(None))
+        while call := calls.get():
+            call()
+        return result.result()
 
 
 class Worker:
@@ -304,9 +486,12 @@ def _on_this_loop(function: Callable[[_T], object]) -> "Callable[[_T], Future[An
     loop = asyncio.get_running_loop()
 
     async def run(argument: _T) -> object:
-        result = function(argument)
-        while inspect.isawaitable(result):
-            result = await result
-        return result
+        return await _finished(function(argument))
 
     return lambda argument: asyncio.run_coroutine_threadsafe(run(argument), loop)
+
+
+async def _finished(result: object) -> object:
+    while inspect.isawaitable(result):
+        result = await result
+    return result

@@ -14,6 +14,7 @@ class ScriptedLink:
 
     address = "broker:7400"
     has_promised = False
+    session_timeout = 30.0
 
     def __init__(self, script):
         self._script = script

@@ -41,6 +41,9 @@ class ClusterTest(unittest.TestCase):
         with mock.patch.dict("sys.modules", {"eventlet.patcher": mock.Mock()}):
             self.assertRaisesRegex(LograftError, "eventlet", _process.prepare)
 
+    def test_a_timestamp_may_be_a_float(self):
+        self.assertEqual(to_wire(Message("t", "a", timestamp_ms=1798594831593.7)).timestamp_ms, 1798594831593)
+
     def test_a_delivery_time_is_in_milliseconds(self):
         self.assertEqual(to_wire(Message("t", "a", deliver_at_ms=1798594831593.1)).deliver_at_ms, 1798594831594)
         self.assertRaisesRegex(ValueError, "not seconds", to_wire, Message("t", "a", deliver_at_ms=1798594831))

@@ -5,7 +5,8 @@ from fakes import ScriptedConnection, death, described
 from lograft._credit import GrowingCredit
 from lograft._errors import LograftError
 from lograft._reading import Reading
-from lograft._subscription import Subscription, _records_per_transaction
+from lograft._subscription import Subscription
+from lograft._transaction_packer import records_per_transaction
 from lograft.v1 import common_pb2 as common
 from lograft.v1 import log_service_pb2 as log
 
@@ -209,7 +210,7 @@ class SubscriptionTest(unittest.TestCase):
         self.assertEqual(self.transaction_sizes(0), [1, 2, 4, 6, 2])
 
     def test_a_short_and_fast_batch_does_not_shrink_the_next_transaction(self):
-        self.assertEqual(_records_per_transaction(500, 1, 0.001), 500)
+        self.assertEqual(records_per_transaction(500, 1, 0.001), 500)
 
     def test_transform_goes_on_after_one_of_its_topics_is_deleted(self):
         self.transform("UNKNOWN_TOPIC", None)

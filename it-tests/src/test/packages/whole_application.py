@@ -2,6 +2,7 @@
 
 import asyncio
 import faulthandler
+from datetime import datetime, timedelta
 
 import lograft
 
@@ -123,9 +124,98 @@ async def transforms(cluster):
     assert results == ["aa", "bb", "aa", "bb"]
 
 
+async def offsets(subscription):
+    return [record.offset async for record in subscription]
+
+
+async def moves_around(cluster):
+    await cluster.admin.create_topic("py-seek", partitions=1)
+    first = datetime.now().replace(microsecond=0) - timedelta(minutes=1)
+    for second in range(10):
+        await cluster.send("py-seek", "x", timestamp_ms=(first.timestamp() + second) * 1000)
+    await cluster.flush()
+    assert await offsets(cluster.subscribe(["py-seek"], start=first + timedelta(seconds=7), until_end=True)) == [7, 8, 9]
+    assert await offsets(cluster.subscribe("py-seek", start="latest", idle_timeout=0.5)) == []
+
+    async def next_offset():
+        return (await records.poll(60, max_records=1))[0].offset
+
+    async with cluster.subscribe("py-seek") as records:
+        await records.seek("py-seek", 0, 4)
+        assert records.assignment() == [("py-seek", 0)] and await next_offset() == 4
+        await records.pause()
+        assert await records.poll(0.5) == []
+        await records.resume()
+        assert await next_offset() == 5
+        await records.seek_to_beginning()
+        assert await next_offset() == 0
+        await records.seek_to_time(first + timedelta(seconds=8))
+        assert await next_offset() == 8
+        await records.seek_to_end()
+        await cluster.publish("py-seek", "x")
+        assert await next_offset() == 10
+
+    rewound = cluster.subscribe("py-seek", group="py-seek", until_end=True, on_assign=lambda at: rewound.seek(*at[0], 9))
+    assert await offsets(rewound) == [9, 10]
+    await cluster.admin.set_group_offsets("py-seek", {("py-seek", 0): 8})
+    assert await offsets(cluster.subscribe("py-seek", group="py-seek", until_end=True)) == [8, 9, 10]
+
+    # These results are more than one transaction takes.
+    await cluster.admin.create_topic("py-lines", partitions=1)
+    stage = cluster.subscribe("py-seek", group="py-lines", until_end=True)
+    await stage.transform("py-lines", lambda record: [lograft.Message("py-lines", "x")] * 3_000)
+    assert sum([len(batch) async for batch in cluster.subscribe("py-lines", until_end=True).batches()]) == 33_000
+
+
+async def rebalances(cluster):
+    async def on_revoke(partitions):
+        await first.commit()
+        revoked.extend(partitions)
+
+    revoked = []
+    first = cluster.subscribe("py-app", group="py-shared", start="latest", on_revoke=on_revoke)
+    second = cluster.subscribe("py-app", group="py-shared", start="latest")
+    while len(first.assignment()) < 2:
+        await first.poll(0.1)
+    while not second.assignment():
+        await asyncio.gather(first.poll(0.1), second.poll(0.1))
+    assert revoked == second.assignment() and len(first.assignment()) == 1, revoked
+    await asyncio.gather(first.close(), second.close())
+
+
+async def relays(cluster):
+    await cluster.admin.create_topic("py-outbox", partitions=1)
+    for sequences, duplicates in ((1, 2, 5), [False] * 3), ((5, 6), [True, False]):
+        async with cluster.named_producer("py-relay") as relay:
+            sent = [await relay.send("py-outbox", "x", sequence=each) for each in sequences]
+        assert [(await each).duplicate for each in sent] == duplicates
+    assert await cluster.last_sequences("py-relay", "py-outbox") == [6]
+    assert await offsets(cluster.subscribe("py-outbox", until_end=True)) == [0, 1, 2, 3]
+
+
+async def administers(cluster):
+    admin = cluster.admin
+    await admin.add_partitions("py-seek", 3)
+    await admin.alter_topic("py-app", {"retention.ms": None, "retention.bytes": 1 << 30})
+    configs = (await admin.describe_topic("py-app")).configs
+    assert "retention.ms" not in configs and configs["retention.bytes"] == str(1 << 30), configs
+    assert len((await admin.describe_topic("py-seek")).partitions) == 3
+    assert "py-plain" not in await admin.list_groups() and "py-seek" not in await admin.list_queues()
+    for name, listed, delete in (
+        ("py-seek", admin.list_groups, admin.delete_group),
+        ("py-plain", admin.list_queues, admin.delete_queue),
+        ("py-seek", admin.list_topics, admin.delete_topic),
+    ):
+        assert name in await listed()
+        await delete(name)
+        assert name not in await listed()
+    await fails("UNKNOWN_TOPIC", admin.delete_topic("py-seek"))
+    await fails("UNKNOWN_GROUP", admin.delete_group("py-seek"))
+
+
 async def main():
     async with await lograft.aio.connect(client_id="fraud") as cluster:
-        for step in writes_in_order, reads_in_a_group, works_on_a_queue, transforms:
+        for step in writes_in_order, reads_in_a_group, works_on_a_queue, transforms, moves_around, rebalances, relays, administers:
             await step(cluster)
     print("passed")
 

@@ -1,0 +1,141 @@
+"""Seeks, pauses, rebalance callbacks and reads that end."""
+
+import asyncio
+import threading
+import unittest
+
+from fakes import ScriptedConnection, death
+from lograft import Cluster, aio
+from lograft._reading import Callbacks, Reading
+from lograft.v1 import log_service_pb2 as log
+from test_liveness import ASSIGNED, STARTED, WAIT, SubscribingTest, serves
+from test_subscription import PARTITION, records
+
+ORDERS = ("orders", 0)
+AT_END = log.SubscribeResponse(at_end=True)
+
+
+def sought(offset):
+    return log.SubscribeResponse(sought=[{**PARTITION, "offset": offset}])
+
+
+def answers_seeks(request):
+    for target in request.seek.targets:
+        yield from (sought(target.offset), records(target.offset))
+
+
+class PauseTest(unittest.TestCase):
+    def setUp(self):
+        self.sent, self.lost = [], []
+        self.reading = Reading(self.sent.append, True, callbacks=Callbacks(on_lost=self.lost.append))
+        self.reading.on_response(ASSIGNED)
+
+    def kinds(self):
+        return [each.WhichOneof("message") for each in self.sent]
+
+    def test_a_pause_seeks_back_to_the_first_dropped_record(self):
+        self.reading.on_response(records(0, 1, 2))
+        self.reading.take(1)
+        self.reading.pause({ORDERS})
+        self.reading.on_response(records(3))
+
+        self.assertEqual(self.reading.take(9), [])
+        self.assertEqual(self.kinds(), ["pause", "seek", "credit_bytes", "credit_bytes"])
+        self.assertEqual(self.sent[1].seek.targets[0].offset, 1)
+
+    def test_records_that_cross_a_pause_are_not_skipped(self):
+        self.reading.pause({ORDERS})
+        self.reading.on_response(records(5))
+
+        self.assertEqual((self.reading.take(9), self.sent[1].seek.targets[0].offset), ([], 5))
+
+    def test_a_paused_partition_that_is_lost_and_assigned_again_is_resumed(self):
+        self.reading.pause({ORDERS})
+        self.reading.on_response(log.SubscribeResponse(lost=[PARTITION]))
+        self.reading.on_response(ASSIGNED)
+
+        self.assertEqual((self.kinds(), self.lost), (["pause", "resume"], [[ORDERS]]))
+
+    def test_only_the_answer_to_the_last_seek_lets_records_and_the_end_through(self):
+        for offset in 3, 8:
+            self.reading.seek({ORDERS: log.SubscribeRequest.SeekTarget(offset=offset)})
+        for response in records(0), AT_END, sought(3), records(3), AT_END, sought(8), records(8):
+            self.reading.on_response(response)
+
+        self.assertEqual([each.offset for each in self.reading.take(9) + self.reading.take(9)], [8])
+        self.assertFalse(self.reading.is_at_end)
+
+
+class PositionsTest(SubscribingTest):
+    def committed(self):
+        return [each.positions[0].offset for each in self.sent("commit")]
+
+    def test_a_record_to_which_the_loop_seeks_back_is_not_committed(self):
+        orders = self.subscribe(serves(STARTED, ASSIGNED, records(0, 1, 2), on_request=answers_seeks))
+        orders.poll(WAIT)
+        orders.seek("orders", 0, 1)
+
+        self.assertEqual([each.offset for each in orders.poll(WAIT)], [1])
+        orders.close()
+        self.assertEqual(self.committed(), [1])
+
+    def test_without_a_group_a_seek_and_a_pause_outlast_the_stream(self):
+        def dies_at_the_seek(requests):
+            yield from (STARTED, ASSIGNED)
+            next(each for each in requests if each.HasField("seek"))
+            raise death()
+
+        calls = []
+        orders = self.subscribe(dies_at_the_seek, serves(STARTED, ASSIGNED), group=None, on_assign=calls.append)
+        orders.pause()
+        orders.seek("orders", 0, 4)
+        orders.poll(0.2)
+
+        self.assertEqual((len(self.sent("pause", link=1)), self.sent("seek", link=1)[0].targets[0].offset), (1, 4))
+        self.assertEqual(calls, [[ORDERS]])
+
+    def test_a_commit_in_on_revoke_leaves_out_the_record_at_which_the_loop_was_left(self):
+        calls = []
+        orders = self.subscribe(serves(STARTED, ASSIGNED, records(0, 1)), on_revoke=lambda at: calls.append(at) or orders.commit())
+        for record in orders:
+            if record.offset == 1:
+                break
+
+        self.assertEqual((calls, self.committed()), ([[ORDERS]], [1]))
+
+    def test_a_read_ends_at_the_end_or_when_it_is_idle(self):
+        self.assertEqual(len(list(self.subscribe(serves(STARTED, ASSIGNED, records(0, 1), AT_END), until_end=True))), 2)
+        self.assertEqual(self.committed()[-1], 2)
+        self.assertEqual(len(list(self.subscribe(serves(STARTED, ASSIGNED, records(0)), idle_timeout=0.3))), 1)
+
+
+class AsyncPositionsTest(unittest.IsolatedAsyncioTestCase):
+    async def test_a_callback_may_await_a_seek(self):
+        async def on_assign(partitions):
+            await orders.seek(*partitions[0], 7)
+
+        connection = ScriptedConnection(serves(STARTED, ASSIGNED, records(0), on_request=answers_seeks))
+        async with aio.Cluster(Cluster(connection, 600.0)) as cluster:
+            orders = cluster.subscribe(["orders"], group="billing", on_assign=on_assign)
+            self.assertEqual([each.offset for each in await orders.poll(WAIT)], [7])
+
+    async def test_the_records_of_a_cancelled_poll_are_not_committed_and_come_again(self):
+        is_polling, is_cancelled = threading.Event(), threading.Event()
+
+        def late(requests):
+            is_polling.set()
+            is_cancelled.wait()
+            yield from serves(STARTED, ASSIGNED, records(0, 1))(requests)
+
+        connection = ScriptedConnection(late)
+        async with aio.Cluster(Cluster(connection, 600.0)) as cluster:
+            orders = cluster.subscribe("orders", group="billing")
+            poll = asyncio.create_task(orders.poll(WAIT))
+            await asyncio.to_thread(is_polling.wait)
+            poll.cancel()
+            await asyncio.wait([poll])
+            is_cancelled.set()
+            await orders.commit()
+
+            self.assertEqual([each.offset for each in await orders.poll(WAIT)], [0, 1])
+        self.assertFalse(any(each.HasField("commit") for each in connection.links[0].requests))
