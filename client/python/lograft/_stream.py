@@ -93,6 +93,6 @@ class QueuedStream(Generic[Response]):
                 self._responses.put(each)
             self._responses.put(None)
         except LograftError as error:
+            self._responses.put(error)
             if not self._is_closed:
                 on_failure(error)
-            self._responses.put(error)

@@ -81,7 +81,6 @@ class LivenessTest(SubscribingTest):
                 while not logs.output:
                     self.assertLess(time.monotonic(), deadline)
                     time.sleep(0.005)
-                time.sleep(0.05)
         self.assertEqual(offsets, [0, 7])
 
     def test_a_batch_that_outlasts_the_poll_interval_is_followed_by_smaller_ones(self):

@@ -86,17 +86,19 @@ class PositionsTest(SubscribingTest):
             raise death()
 
         calls = []
-        orders = self.subscribe(dies_at_the_seek, serves(STARTED, ASSIGNED), group=None, on_assign=calls.append)
+        second = serves(STARTED, ASSIGNED, on_request=lambda request: orders.stop() if request.HasField("seek") else None)
+        orders = self.subscribe(dies_at_the_seek, second, group=None, on_assign=calls.append)
         orders.pause()
         orders.seek("orders", 0, 4)
-        orders.poll(0.2)
+        orders.poll(WAIT)
 
         self.assertEqual((len(self.sent("pause", link=1)), self.sent("seek", link=1)[0].targets[0].offset), (1, 4))
         self.assertEqual(calls, [[ORDERS]])
 
     def test_a_commit_in_on_revoke_leaves_out_the_record_at_which_the_loop_was_left(self):
         calls = []
-        orders = self.subscribe(serves(STARTED, ASSIGNED, records(0, 1)), on_revoke=lambda at: calls.append(at) or orders.commit())
+        broker = serves(STARTED, ASSIGNED, records(0, 1))
+        orders = self.subscribe(broker, on_revoke=lambda partitions: calls.append(partitions) or orders.commit())
         for record in orders:
             if record.offset == 1:
                 break
