@@ -50,8 +50,10 @@ class ConsumerApplicationTest {
     @BeforeEach
     void writeOneBatch() {
         fake.createTopic("orders", 1);
-        try (Producer producer = cluster.producer(
-                ProducerOptions.builder().linger(Duration.ofSeconds(10)).lingerMin(Duration.ofSeconds(10)).build())) {
+        try (Producer producer = cluster.producer(ProducerOptions.builder()
+                .linger(Duration.ofSeconds(10))
+                .lingerMin(Duration.ofSeconds(10))
+                .build())) {
             for (int i = 0; i < 10; i++) {
                 producer.send(ProducerRecord.of("orders", "order " + i));
             }
@@ -74,7 +76,10 @@ class ConsumerApplicationTest {
                 new Use("forEach that throws", 4, records -> records.forEach(record -> failAt(record, 4))),
                 new Use("forEach that throws last", 9, records -> records.forEach(record -> failAt(record, 9))),
                 new Use("a stream that throws", 4, records -> records.stream().forEach(record -> failAt(record, 4))),
-                new Use("a parallel stream", 10, records -> records.parallelStream().forEach(ConsumerRecord::offset)),
+                new Use(
+                        "a parallel stream",
+                        10,
+                        records -> records.parallelStream().forEach(ConsumerRecord::offset)),
                 new Use("an index that throws", 4, records -> {
                     for (int i = 0; i < records.size(); i++) {
                         failAt(records.get(i), 4);
@@ -99,7 +104,8 @@ class ConsumerApplicationTest {
 
     @Test
     void aListenersCommitLeavesUnseenRecordsOutToo() {
-        Consumer consumer = cluster.consumer("billing", ConsumerOptions.builder().autoCommit(Duration.ZERO).build());
+        Consumer consumer = cluster.consumer(
+                "billing", ConsumerOptions.builder().autoCommit(Duration.ZERO).build());
         consumer.subscribe(List.of("orders"), new RebalanceListener() {
             @Override
             public void onRevoked(Set<TopicPartition> partitions) {
@@ -178,7 +184,8 @@ class ConsumerApplicationTest {
 
     @Test
     void aHandlerThatClosesItsConsumerHasItsRecordCommittedEvenWithoutAutoCommit() {
-        Consumer consumer = cluster.consumer("billing", ConsumerOptions.builder().autoCommit(Duration.ZERO).build());
+        Consumer consumer = cluster.consumer(
+                "billing", ConsumerOptions.builder().autoCommit(Duration.ZERO).build());
 
         consumer.subscribe("orders").process(record -> {
             if (record.offset() == 4) {
@@ -214,8 +221,8 @@ class ConsumerApplicationTest {
         Producer producer = cluster.producer();
 
         assertThatThrownBy(() -> subscribe()
-                        .process(record -> producer.send(
-                                ProducerRecord.of("invoices", "an invoice").withPartition(record.offset() == 4 ? 7 : 0))))
+                        .process(record -> producer.send(ProducerRecord.of("invoices", "an invoice")
+                                .withPartition(record.offset() == 4 ? 7 : 0))))
                 .isInstanceOf(LograftException.class);
 
         assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);

@@ -127,7 +127,11 @@ final class QueueConsumerHandlerThreads {
         }
         var unused = delivery.settled().whenComplete((settled, lost) -> {
             if (lost != null) {
-                losses.log("queue {} delivers {} again: {}", queue, delivery, FutureErrors.unwrap(lost).getMessage());
+                losses.log(
+                        "queue {} delivers {} again: {}",
+                        queue,
+                        delivery,
+                        FutureErrors.unwrap(lost).getMessage());
             }
         });
         // An interrupt that a handler leaves behind is not meant for the next record.

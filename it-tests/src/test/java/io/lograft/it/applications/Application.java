@@ -46,7 +46,8 @@ final class Application implements AutoCloseable {
 
     private int nextId;
 
-    Application(Client client, Role role, String name, Lograft cluster, Programs programs, Path root) throws IOException {
+    Application(Client client, Role role, String name, Lograft cluster, Programs programs, Path root)
+            throws IOException {
         this.client = client;
         this.role = role;
         this.name = name;
@@ -81,7 +82,9 @@ final class Application implements AutoCloseable {
 
     /** Writes jobs to the partitions in turn. */
     void write(int count, int workMs, int resultCount) {
-        write(IntStream.range(0, count).mapToObj(each -> new Job(nextId++, workMs, resultCount, Job.Fault.NONE)).toList());
+        write(IntStream.range(0, count)
+                .mapToObj(each -> new Job(nextId++, workMs, resultCount, Job.Fault.NONE))
+                .toList());
     }
 
     /** Writes jobs with a result each. One in the middle has the fault, and is returned. */
@@ -97,7 +100,8 @@ final class Application implements AutoCloseable {
         jobs.addAll(more);
         try (Producer producer = cluster.producer()) {
             more.stream()
-                    .map(job -> producer.send(ProducerRecord.of(name, job.value()).withPartition(job.id() % PARTITIONS)))
+                    .map(job ->
+                            producer.send(ProducerRecord.of(name, job.value()).withPartition(job.id() % PARTITIONS)))
                     .toList()
                     .forEach(sent -> sent.join());
         }
@@ -111,12 +115,15 @@ final class Application implements AutoCloseable {
     }
 
     private List<TopicPartition> partitions() {
-        return IntStream.range(0, PARTITIONS).mapToObj(number -> new TopicPartition(name, number)).toList();
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(number -> new TopicPartition(name, number))
+                .toList();
     }
 
     Instance start() throws IOException {
         String id = name + "-" + instances.size();
-        ProcessBuilder builder = new ProcessBuilder(programs.command(client, role, name, id)).directory(folder.toFile());
+        ProcessBuilder builder =
+                new ProcessBuilder(programs.command(client, role, name, id)).directory(folder.toFile());
         builder.environment().remove("LOGRAFT_SECURITY");
         builder.environment().putAll(environment);
         instances.add(new Instance(builder, folder.resolve(id + ".out"), folder.resolve(id + ".log")));
@@ -135,7 +142,9 @@ final class Application implements AutoCloseable {
         Eventually.holds(WAIT, () -> what + "; " + this, () -> {
             for (Instance instance : instances) {
                 if (instance.hasCrashed()) {
-                    assertThat(client.isWhole()).as(() -> "a process has ended; " + this).isFalse();
+                    assertThat(client.isWhole())
+                            .as(() -> "a process has ended; " + this)
+                            .isFalse();
                     instance.start();
                 }
             }
@@ -182,16 +191,20 @@ final class Application implements AutoCloseable {
     void assertLedger(int repeatsMax) {
         awaitFinished();
         assertThat(done().size() - jobs.size()).as(() -> "the repeats; " + this).isBetween(0, repeatsMax);
-        List<String> expected = jobs.stream().flatMap(job -> job.results().stream()).sorted().toList();
+        List<String> expected =
+                jobs.stream().flatMap(job -> job.results().stream()).sorted().toList();
         List<String> written = results();
-        assertThat((role == Role.STAGE ? written.stream() : written.stream().distinct()).sorted().toList())
+        assertThat((role == Role.STAGE ? written.stream() : written.stream().distinct())
+                        .sorted()
+                        .toList())
                 .as("the results")
                 .isEqualTo(expected);
     }
 
     private List<String> results() {
         TopicPartition out = new TopicPartition(name + "-out", 0);
-        long end = cluster.admin().endOffsets(List.of(out), Isolation.UNCOMMITTED).get(out);
+        long end =
+                cluster.admin().endOffsets(List.of(out), Isolation.UNCOMMITTED).get(out);
         List<String> results = new ArrayList<>();
         try (Consumer reader = cluster.consumer()) {
             reader.assign(out);
@@ -209,7 +222,8 @@ final class Application implements AutoCloseable {
 
     @Override
     public String toString() {
-        return undone().size() + " of " + jobs.size() + " jobs are not done after " + done().size() + " calls; the log: " + log();
+        return undone().size() + " of " + jobs.size() + " jobs are not done after " + done().size()
+                + " calls; the log: " + log();
     }
 
     @Override

@@ -116,11 +116,18 @@ class ApplicationsGuideTest {
     void theConsumersAndWorkersHandleEachRecordOnce() throws Exception {
         try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
             cluster.admin().createTopic(NewTopic.of("orders"));
-            BooleanSupplier isCommitted = () ->
-                    cluster.admin().groups().lags(List.of("billing")).get("billing").orElse(-1) == 0;
-            BooleanSupplier isAcknowledged = () -> cluster.queues().describe("mailer").lag() == 0;
+            BooleanSupplier isCommitted = () -> cluster.admin()
+                            .groups()
+                            .lags(List.of("billing"))
+                            .get("billing")
+                            .orElse(-1)
+                    == 0;
+            BooleanSupplier isAcknowledged =
+                    () -> cluster.queues().describe("mailer").lag() == 0;
             for (String language : LANGUAGES) {
-                cluster.producer().send(ProducerRecord.of("orders", "for " + language)).join();
+                cluster.producer()
+                        .send(ProducerRecord.of("orders", "for " + language))
+                        .join();
                 String printed = "for " + language + "\n";
                 PageProgram.runUntil(printed, isCommitted, folder, program(language, "## A consumer"));
                 PageProgram.runUntil(printed, isAcknowledged, folder, program(language, "## A worker"));
@@ -137,12 +144,17 @@ class ApplicationsGuideTest {
         for (String language : LANGUAGES) {
             String[] command = Stream.concat(Stream.of(program(language, "## A consumer")), Stream.of(tables))
                     .toArray(String[]::new);
-            Shell.inRoot().in(folder).with("LOGRAFT_SECURITY", "").run(PageProgram.WAIT, command).orFail();
+            Shell.inRoot()
+                    .in(folder)
+                    .with("LOGRAFT_SECURITY", "")
+                    .run(PageProgram.WAIT, command)
+                    .orFail();
         }
 
         assertThat(operator.runs("consume orders --from-beginning --until-end").lines())
                 .containsExactlyElementsOf(LANGUAGES.stream()
-                        .flatMap(language -> Stream.of(1, 2, 3, 4, 6, 7, 8, 9, 10, 11, 5, 12).map(id -> language + " " + id))
+                        .flatMap(language ->
+                                Stream.of(1, 2, 3, 4, 6, 7, 8, 9, 10, 11, 5, 12).map(id -> language + " " + id))
                         .toList());
     }
 

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -72,7 +71,8 @@ class ApplicationsTest {
             int workMs = application.role == QUEUE ? 100 : 12;
             application.write(1_000, workMs, 0);
             Instance first = application.start();
-            application.await("the first one works", () -> !first.printed("done").isEmpty());
+            application.await(
+                    "the first one works", () -> !first.printed("done").isEmpty());
             Instance second = application.start();
             application.await("the second one gets work", () -> {
                 application.write(1, workMs, 0);
@@ -135,7 +135,9 @@ class ApplicationsTest {
                 application.start();
                 application.awaitFinished();
                 application.release();
-                application.await("the first one logs that it has left", () -> !first.log().isEmpty());
+                application.await(
+                        "the first one logs that it has left",
+                        () -> !first.log().isEmpty());
             }
             application.write(AT_RISK, 0, 1);
 
@@ -155,7 +157,8 @@ class ApplicationsTest {
             application.awaitFinished();
             application.release();
             first.thaw();
-            application.await("the first one logs what it has lost", () -> !first.log().isEmpty());
+            application.await(
+                    "the first one logs what it has lost", () -> !first.log().isEmpty());
             application.write(AT_RISK, 0, 1);
 
             application.assertLedger(AT_RISK);
@@ -278,7 +281,9 @@ class ApplicationsTest {
     }
 
     private static int applicationCount(List<Role> roles) {
-        return (int) roles.stream().flatMap(role -> Stream.of(Client.values()).filter(client -> client.has(role))).count();
+        return (int) roles.stream()
+                .flatMap(role -> Stream.of(Client.values()).filter(client -> client.has(role)))
+                .count();
     }
 
     /** Tells the story with each client in each of these roles, and reports all that fail. */
@@ -287,7 +292,9 @@ class ApplicationsTest {
         try (Lograft cluster = Lograft.connect(broker.bootstrap());
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Role role : roles) {
-                for (Client client : Stream.of(Client.values()).filter(each -> each.has(role)).toList()) {
+                for (Client client : Stream.of(Client.values())
+                        .filter(each -> each.has(role))
+                        .toList()) {
                     String name = (client + "-" + role).toLowerCase(Locale.ROOT);
                     Future<?> outcome = threads.submit(() -> {
                         try (Application application = new Application(client, role, name, cluster, programs, root)) {

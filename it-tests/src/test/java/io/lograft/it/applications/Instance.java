@@ -38,7 +38,9 @@ final class Instance {
     /** Waits until the process ends by itself, and returns its exit status. */
     int awaitEnd() throws InterruptedException {
         isEndExpected = true;
-        assertThat(process.waitFor(Application.WAIT)).as("the process ends; it has logged: %s", log()).isTrue();
+        assertThat(process.waitFor(Application.WAIT))
+                .as("the process ends; it has logged: %s", log())
+                .isTrue();
         return process.exitValue();
     }
 
@@ -63,7 +65,9 @@ final class Instance {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        Shell.inRoot().run(Duration.ofMinutes(1), "bash", "-c", "kill -" + name + " " + process.pid()).orFail();
+        Shell.inRoot()
+                .run(Duration.ofMinutes(1), "bash", "-c", "kill -" + name + " " + process.pid())
+                .orFail();
     }
 
     /** Returns the ids of the printed lines that begin with this word, in their order. */

@@ -24,7 +24,10 @@ record Job(int id, int workMs, int resultCount, Fault fault) {
     static Job parse(String value) {
         String[] words = value.strip().split(" ", -1);
         return new Job(
-                Integer.parseInt(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]), Fault.valueOf(words[3]));
+                Integer.parseInt(words[0]),
+                Integer.parseInt(words[1]),
+                Integer.parseInt(words[2]),
+                Fault.valueOf(words[3]));
     }
 
     String value() {
@@ -33,6 +36,8 @@ record Job(int id, int workMs, int resultCount, Fault fault) {
     }
 
     List<String> results() {
-        return IntStream.range(0, resultCount).mapToObj(number -> id + "/" + number).toList();
+        return IntStream.range(0, resultCount)
+                .mapToObj(number -> id + "/" + number)
+                .toList();
     }
 }

@@ -27,7 +27,9 @@ final class Programs {
         python = InstalledPackages.python(packages);
         InstalledPackages.node(packages);
         Shell.inRoot().run(PageProgram.WAIT, "examples/build", "python").orFail();
-        Shell.inRoot().run(PageProgram.WAIT, "cp", "-r", "examples/target/python/lograft", generated.toString()).orFail();
+        Shell.inRoot()
+                .run(PageProgram.WAIT, "cp", "-r", "examples/target/python/lograft", generated.toString())
+                .orFail();
         copy(packages, "handler.py", "with_package.py", "with-package.mjs");
         copy(generated, "handler.py", "with_generated_code.py");
         Map<String, PageProgram> loops = Map.of(
@@ -36,7 +38,8 @@ final class Programs {
                 "STAGE", PageProgram.after("## Transact", SIMPLE_API, "python"),
                 "QUEUE", PageProgram.after("## The simple API", "docs/guides/queue-workers.md", "python"));
         for (Map.Entry<String, PageProgram> loop : loops.entrySet()) {
-            Files.writeString(generated.resolve(loop.getKey() + ".loop"), loop.getValue().source());
+            Files.writeString(
+                    generated.resolve(loop.getKey() + ".loop"), loop.getValue().source());
         }
     }
 
@@ -50,9 +53,14 @@ final class Programs {
         List<String> command = new ArrayList<>(
                 switch (client) {
                     case SDK, SDK_POLL_LOOP -> java(client);
-                    case PYTHON -> List.of(python, packages.resolve("with_package.py").toString());
-                    case NODE -> List.of("node", packages.resolve("with-package.mjs").toString());
-                    case GENERATED -> List.of(python, generated.resolve("with_generated_code.py").toString());
+                    case PYTHON ->
+                        List.of(python, packages.resolve("with_package.py").toString());
+                    case NODE ->
+                        List.of("node", packages.resolve("with-package.mjs").toString());
+                    case GENERATED ->
+                        List.of(
+                                python,
+                                generated.resolve("with_generated_code.py").toString());
                 });
         command.addAll(List.of(role.name(), name, instance));
         return command;

@@ -61,7 +61,8 @@ public final class SdkApplicationMain {
             }
             case STAGE -> {
                 ExactlyOnceStage stage = new ExactlyOnceStage(
-                        cluster.consumer(name, options().autoCommit(Duration.ZERO).build()),
+                        cluster.consumer(
+                                name, options().autoCommit(Duration.ZERO).build()),
                         cluster.transactionalProducer(
                                 instance, ScaledTime.of(TRANSACTION_TIMEOUT), ProducerOptions.defaults()));
                 onExit(stage::close);
@@ -93,7 +94,8 @@ public final class SdkApplicationMain {
         ConsumerOptions defaults = ConsumerOptions.defaults();
         return ConsumerOptions.builder()
                 .autoCommit(ScaledTime.of(defaults.autoCommit()))
-                .maxPollInterval(defaults.maxPollInterval().dividedBy(Long.parseLong(System.getenv("POLL_INTERVAL_FACTOR"))))
+                .maxPollInterval(
+                        defaults.maxPollInterval().dividedBy(Long.parseLong(System.getenv("POLL_INTERVAL_FACTOR"))))
                 .rebalanceTimeout(ScaledTime.of(defaults.rebalanceTimeout()))
                 .sessionTimeout(ScaledTime.ofLiveness(SESSION_TIMEOUT));
     }
@@ -111,7 +113,9 @@ public final class SdkApplicationMain {
     }
 
     private List<ProducerRecord> resultsOf(Job job) {
-        return job.results().stream().map(result -> ProducerRecord.of(name + "-out", result)).toList();
+        return job.results().stream()
+                .map(result -> ProducerRecord.of(name + "-out", result))
+                .toList();
     }
 
     private static Job work(ConsumerRecord record) {
@@ -124,7 +128,9 @@ public final class SdkApplicationMain {
             Eventually.holds(Duration.ofHours(1), "the handler is released", new File("released")::exists);
         }
         if (job.workMs() > 0) {
-            new CompletableFuture<Void>().completeOnTimeout(null, job.workMs(), TimeUnit.MILLISECONDS).join();
+            new CompletableFuture<Void>()
+                    .completeOnTimeout(null, job.workMs(), TimeUnit.MILLISECONDS)
+                    .join();
         }
         return job;
     }

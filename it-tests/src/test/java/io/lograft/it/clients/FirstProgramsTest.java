@@ -1,6 +1,5 @@
 package io.lograft.it.clients;
 
-import io.lograft.it.fixtures.PageProgram;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
@@ -8,16 +7,12 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.PageProgram;
 import io.lograft.it.fixtures.SharedCluster;
 import io.lograft.it.fixtures.Shell;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

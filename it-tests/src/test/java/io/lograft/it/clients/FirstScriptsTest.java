@@ -1,6 +1,5 @@
 package io.lograft.it.clients;
 
-import io.lograft.it.fixtures.PageProgram;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Credentials;
@@ -11,6 +10,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.InstalledPackages;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.PageProgram;
 import io.lograft.it.fixtures.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -55,23 +55,34 @@ class SubscribeUntilEndTest {
                     .build();
             List<BlockingClientCall<SubscribeRequest, SubscribeResponse>> streams = new ArrayList<>();
             for (int member = 0; member < 2; member++) {
-                streams.add(LogServiceGrpc.newBlockingV2Stub(calls.channel()).withDeadlineAfter(WAIT).subscribe());
-                streams.getLast().write(SubscribeRequest.newBuilder().setStart(start).build());
+                streams.add(LogServiceGrpc.newBlockingV2Stub(calls.channel())
+                        .withDeadlineAfter(WAIT)
+                        .subscribe());
+                streams.getLast()
+                        .write(SubscribeRequest.newBuilder().setStart(start).build());
             }
             Eventually.holds(
                     WAIT,
                     "both have joined",
-                    () -> cluster.admin().groups().describe("nightly-job").members().size() == 2);
+                    () -> cluster.admin()
+                                    .groups()
+                                    .describe("nightly-job")
+                                    .members()
+                                    .size()
+                            == 2);
             write(cluster, "late", nowMs);
 
-            List<Future<List<String>>> members =
-                    streams.stream().map(stream -> threads.submit(() -> readToTheEnd(stream))).toList();
+            List<Future<List<String>>> members = streams.stream()
+                    .map(stream -> threads.submit(() -> readToTheEnd(stream)))
+                    .toList();
             List<String> read = new ArrayList<>();
             for (Future<List<String>> member : members) {
                 read.addAll(member.get());
             }
 
-            assertThat(read).containsExactlyInAnyOrderElementsOf(IntStream.range(0, 30).mapToObj(n -> "wanted " + n).toList());
+            assertThat(read)
+                    .containsExactlyInAnyOrderElementsOf(
+                            IntStream.range(0, 30).mapToObj(n -> "wanted " + n).toList());
         }
     }
 
@@ -79,7 +90,9 @@ class SubscribeUntilEndTest {
         try (TransactionalProducer producer = cluster.transactionalProducer("nightly-writer")) {
             producer.begin();
             for (int n = 0; n < 30; n++) {
-                var unused = producer.send(ProducerRecord.of(TOPIC, kind + " " + n).withPartition(n % 3).withTimestamp(timestampMs));
+                var unused = producer.send(ProducerRecord.of(TOPIC, kind + " " + n)
+                        .withPartition(n % 3)
+                        .withTimestamp(timestampMs));
             }
             producer.commit();
         }
@@ -101,7 +114,9 @@ class SubscribeUntilEndTest {
                 stream.write(commit.build());
             }
             if (answer.getCreditUsed() > 0) {
-                stream.write(SubscribeRequest.newBuilder().setCreditBytes(answer.getCreditUsed()).build());
+                stream.write(SubscribeRequest.newBuilder()
+                        .setCreditBytes(answer.getCreditUsed())
+                        .build());
             }
             if (answer.getRevokedCount() > 0) {
                 stream.write(SubscribeRequest.newBuilder()

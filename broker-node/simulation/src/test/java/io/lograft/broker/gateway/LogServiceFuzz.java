@@ -166,6 +166,21 @@ public final class LogServiceFuzz {
         }
 
         @Override
+        public void hold(Collection<TopicPartition> partitions, Collection<LogRecord> dropped) {
+            fake.hold(partitions, dropped);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> seek(Map<TopicPartition, SubscribeRequest.SeekTarget> targets) {
+            return fake.seek(targets);
+        }
+
+        @Override
+        public boolean isAtEnd() {
+            return fake.isAtEnd();
+        }
+
+        @Override
         public void resume(Collection<TopicPartition> partitions) {
             fake.resume(partitions);
         }

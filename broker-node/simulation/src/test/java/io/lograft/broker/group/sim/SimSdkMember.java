@@ -1,42 +1,20 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.GroupMemberIdentity;
-import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.GroupReply.CommitResult;
-import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupRequest.MemberRef;
-import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.client.assign.ConsumerProtocol;
-import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClientMetadataSnapshot;
-import io.lograft.client.core.group.ClassicGroupRequest;
-import io.lograft.client.core.group.ClientFetchedGroupOffsets;
 import io.lograft.client.core.group.ClientGroupMemberCore;
-import io.lograft.client.core.group.ClientGroupMemberEffect;
 import io.lograft.client.core.group.ClientGroupMemberEvent;
-import io.lograft.client.core.group.ClientGroupMemberPort;
 import io.lograft.client.core.group.ClientGroupMemberSettings;
 import io.lograft.client.core.group.ClientGroupMemberStateMachine;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
-import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
-import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** A process that runs the SDK's {@link ClientGroupMemberCore} under an application whose handler takes no time. */
 final class SimSdkMember extends SimSdkPort implements SimMember {

@@ -1,7 +1,7 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.CommitResult;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -19,9 +19,7 @@ import io.lograft.client.core.group.ClientGroupMemberEvent;
 import io.lograft.client.core.group.ClientGroupMemberPort;
 import io.lograft.client.core.group.ClientGroupMemberSettings;
 import io.lograft.client.core.group.ClientGroupMemberStateMachine;
-import io.lograft.client.core.group.ConsumerAssignmentChange;
 import io.lograft.client.core.group.OffsetCommitEntry;
-import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -118,7 +116,8 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
 
     private void tookAll(int epoch, Set<PartitionId> partitions) {
         String owner = settings.instanceId().isEmpty() ? membership.memberId() : settings.instanceId();
-        partitions.forEach(partition -> process.checker().took(settings.groupId(), epoch, partition.partition(), owner));
+        partitions.forEach(
+                partition -> process.checker().took(settings.groupId(), epoch, partition.partition(), owner));
     }
 
     /** Sends a request whose outcome is an event of the membership. */
@@ -151,7 +150,11 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
                     .map(name -> new GroupRequest.Protocol(name, metadata))
                     .toList();
             GroupRequest request = new GroupRequest.Join(
-                    settings.groupId(), identity(join.memberId()), new GroupMemberTimeouts(settings.classicSessionMs(), settings.rebalanceTimeoutMs()), "consumer", protocols);
+                    settings.groupId(),
+                    identity(join.memberId()),
+                    new GroupMemberTimeouts(settings.classicSessionMs(), settings.rebalanceTimeoutMs()),
+                    "consumer",
+                    protocols);
             caller.ask(request, reply -> joined(number, (GroupReply.Joined) reply));
         } else if (call instanceof ClassicGroupRequest.Sync sync) {
             List<GroupRequest.Assignment> assignments = new ArrayList<>();
@@ -254,7 +257,11 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
             for (int i = 0; i < offsets.size(); i++) {
                 CommitResult result = ((GroupReply.Committed) reply).results().get(i);
                 if (result.code() == ErrorCode.NONE) {
-                    process.checker().acknowledged(settings.groupId(), result.partition().partition(), offsets.get(i).offset());
+                    process.checker()
+                            .acknowledged(
+                                    settings.groupId(),
+                                    result.partition().partition(),
+                                    offsets.get(i).offset());
                     acknowledged(offsets.get(i));
                 } else {
                     Failure failure = new Failure(result.code(), result.message());
@@ -265,5 +272,4 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
             done.accept(refusals, null);
         });
     }
-
 }

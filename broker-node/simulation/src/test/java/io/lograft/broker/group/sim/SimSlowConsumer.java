@@ -23,7 +23,8 @@ import java.util.TreeMap;
 final class SimSlowConsumer extends SimSdkPort {
     private static final long EMPTY_POLL_MS = 200;
     private static final long COMMIT_TIMEOUT_MS = 15_000;
-    private static final long AUTO_COMMIT_MS = ConsumerOptions.defaults().autoCommit().toMillis();
+    private static final long AUTO_COMMIT_MS =
+            ConsumerOptions.defaults().autoCommit().toMillis();
 
     private final SimBacklog backlog;
     private final int pollRecordsMax;
@@ -74,7 +75,10 @@ final class SimSlowConsumer extends SimSdkPort {
                 assigned.partitions()
                         .values()
                         .forEach(start -> positions.put(
-                                start.id(), start.committed() == null ? 0 : start.committed().offset()));
+                                start.id(),
+                                start.committed() == null
+                                        ? 0
+                                        : start.committed().offset()));
                 poll();
             }
             case ConsumerAssignmentChange.Revoked revoked ->

@@ -53,7 +53,10 @@ final class SlowApplicationRun {
         this.mistake = mistake;
         this.isClassic = world.chance(0.3);
         this.clients = new SimGroupClients(
-                world, List.of(new LongWaitKind(isClassic ? SimSdkKind.EAGER : SimSdkKind.CONSUMER)), GroupMutation.NONE, 0);
+                world,
+                List.of(new LongWaitKind(isClassic ? SimSdkKind.EAGER : SimSdkKind.CONSUMER)),
+                GroupMutation.NONE,
+                0);
         boolean isPollLoop = world.chance(0.6);
         this.pollRecordsMax = isPollLoop ? DEFAULTS.pollRecordsMax() : 1;
         this.handlerMs = (isPollLoop ? POLL_LOOP_HANDLER_MS : PROCESS_HANDLER_MS)[world.between(0, 3)];
