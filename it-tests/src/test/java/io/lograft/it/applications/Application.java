@@ -164,13 +164,20 @@ final class Application implements AutoCloseable {
     /** Waits until all jobs are done, and committed or acknowledged. */
     void awaitFinished() {
         awaitDoneExcept();
-        await("all records are committed", () -> lag() == 0);
+        await("all records are committed", this::isCommitted);
     }
 
-    private long lag() {
-        return role == Role.QUEUE
-                ? cluster.queues().describe(name).lag()
-                : cluster.admin().groups().lags(List.of(name)).get(name).orElse(-1);
+    /** A group's lag would leave out the partitions in which it has not committed yet. */
+    private boolean isCommitted() {
+        if (role == Role.QUEUE) {
+            return cluster.queues().describe(name).lag() == 0;
+        }
+        Map<TopicPartition, Long> ends = new HashMap<>(cluster.admin().endOffsets(partitions()));
+        ends.values().removeIf(end -> end == 0);
+        try (Consumer outsider = cluster.consumer(name)) {
+            outsider.committed(ends.keySet()).forEach((partition, committed) -> ends.remove(partition, committed.offset()));
+        }
+        return ends.isEmpty();
     }
 
     // ---- the ledger

@@ -69,10 +69,10 @@ class ApplicationsGuideTest {
             import lograft
 
             bill = mail = lambda order: print(order, flush=True)
-            rows = [1, 2, 3, 4, 6, 7, 8, 9, 10, 11, 5]
+            ids = [1, 2, 3, 4, 6, 7, 8, 9, 10, 11, 5]
 
             def is_running():
-                return rows and db.execute("INSERT INTO outbox VALUES (%s, %s, NULL)", [rows[0], f"python {rows.pop(0)}"])
+                return ids and db.execute("INSERT INTO outbox VALUES (%s, %s, NULL)", [ids[0], f"python {ids.pop(0)}"])
 
             if len(sys.argv) == 1:
                 exec('''READER''')
@@ -86,7 +86,7 @@ class ApplicationsGuideTest {
             with lograft.connect("localhost:7400") as cluster:
                 exec(relay_source)
             db.execute("INSERT INTO outbox VALUES (1, 'python 1', 101)")
-            rows.append(12)
+            ids.append(12)
             with lograft.connect("localhost:7400") as cluster:
                 exec(relay_source)
             """;
