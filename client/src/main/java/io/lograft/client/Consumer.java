@@ -104,9 +104,10 @@ public final class Consumer implements AutoCloseable {
         this.warnings = new ConsumerWarnings(session, runtime);
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
+        this.lastPoll = new ConsumerLastPoll(assigned);
         this.group = groupId == null
                 ? null
-                : new ConsumerRebalanceHandler(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
+                : new ConsumerRebalanceHandler(session, assigned, lastPoll, this::signalStep, groupId, options, requestTimeoutMs);
         if (group != null) {
             group.reportCreditBy(memory::isOutOfCredit);
         }
@@ -114,7 +115,6 @@ public final class Consumer implements AutoCloseable {
         this.manual = new ConsumerManualAssignment(session, offsetQueries, assigned, group);
         this.feed = new ConsumerPoller(
                 runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory), warnings);
-        this.lastPoll = new ConsumerLastPoll(assigned);
         runtime.onNewTopic(feed::signalStep);
     }
 
@@ -365,7 +365,8 @@ public final class Consumer implements AutoCloseable {
      * <p>A group's consumer notes which records you take out of the list, and commits none that you have not seen:
      *
      * <ul>
-     *   <li>If you leave a loop over the list early, the next poll returns the rest again.
+     *   <li>If you leave a loop over the list early, the next poll returns the rest again, unless you have paused
+     *       their partitions.
      *   <li>If you close the consumer instead, the rest is not committed, nor is the record at which you left.
      *   <li>A for loop that throws at the list's last record looks as if it had ended, so closing commits that record.
      *       {@link #process} and the list's {@code forEach} can tell the difference.
@@ -426,13 +427,15 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Returns a list of these items that stands for the last poll, for a wrapper that converts records. The consumer
-     * then commits by what the application takes out of that list. See {@link #poll}.
+     * then commits by what the application takes out of that list. The records that a loop over the former list has not
+     * reached are read again. See {@link #poll}.
      *
      * @param items the converted records in their order, without those that the wrapper has sought back to
      */
     public <T> List<T> replaceLastPoll(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
         enter();
         try {
+            lastPoll.beforePoll();
             return group == null ? items : lastPoll.track(items, recordOf);
         } finally {
             leave();
@@ -531,7 +534,7 @@ public final class Consumer implements AutoCloseable {
         commit(positionsToCommit());
     }
 
-    private Map<TopicPartition, OffsetAndMetadata> positionsToCommit() {
+    Map<TopicPartition, OffsetAndMetadata> positionsToCommit() {
         if (processing != null && processing.isOnItsThread()) {
             processing.beforeCommit();
         }
@@ -546,6 +549,7 @@ public final class Consumer implements AutoCloseable {
                 throw new IllegalStateException("a callback must not wait for the consumer that runs it");
             }
             offsets.keySet().forEach(partition -> group().checkKnown(partition));
+            lastPoll.committed(offsets);
             Failure failure = group().commit(offsets, requestTimeoutMs).join();
             if (failure != null) {
                 throw new LograftException(failure);
@@ -567,6 +571,7 @@ public final class Consumer implements AutoCloseable {
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
         enter();
         try {
+            lastPoll.committed(offsets);
             return group().commit(offsets, requestTimeoutMs).thenAccept(failure -> {
                 if (failure != null) {
                     throw new LograftException(failure);
@@ -680,12 +685,12 @@ public final class Consumer implements AutoCloseable {
     /**
      * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
      * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
-     * {@link #process} finishes its current record first. If its handler calls this method, it returns at once.
+     * {@link #process} finishes its current record first. If its handler or a callback calls this method, it returns at once.
      */
     @Override
     public void close() {
         stopProcessing();
-        if (processing == null || !processing.isOnItsThread()) {
+        if (processing == null || !(processing.isOnItsThread() || session.isInLoop())) {
             closeNow();
         }
     }
@@ -710,7 +715,8 @@ public final class Consumer implements AutoCloseable {
                 if (isIn) {
                     lastPoll.beforeLeaving();
                 }
-                group.close(isIn);
+                // The network thread cannot wait for the sends of a handler, so it commits none of its records.
+                group.close(isIn && (processing == null || !session.isInLoop()));
             }
         } finally {
             isClosed = true;

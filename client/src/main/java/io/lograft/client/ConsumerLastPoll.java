@@ -18,8 +18,11 @@ final class ConsumerLastPoll {
     private static final PolledRecords<ConsumerRecord> NONE = new PolledRecords<>(List.of(), Function.identity());
 
     private final AssignedPartitions assigned;
-    /** The partitions in which the application has chosen the position itself since the poll. */
+    /** The partitions whose positions were set since the poll, so that its records do not decide them any more. */
     private final Set<TopicPartition> sought = new HashSet<>();
+
+    /** The offsets that the application has committed itself since the poll. No position moves back below them. */
+    private final Map<TopicPartition, Long> committed = new HashMap<>();
 
     private PolledRecords<?> records = NONE;
 
@@ -27,26 +30,42 @@ final class ConsumerLastPoll {
         this.assigned = assigned;
     }
 
-    /** Returns the list for the application. */
-    <T> PolledRecords<T> track(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
+    /** Returns the list for the application. An empty one does not replace a list whose loop may still run. */
+    <T> List<T> track(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
+        if (items.isEmpty()) {
+            return items;
+        }
         PolledRecords<T> tracked = new PolledRecords<>(items, recordOf);
         records = tracked;
         sought.clear();
+        committed.clear();
         return tracked;
+    }
+
+    void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        offsets.forEach((partition, offset) -> committed.put(partition, offset.offset()));
     }
 
     void sought(TopicPartition partition) {
         sought.add(partition);
     }
 
-    /** The application asks for more. The records that its loop has not reached are read again. */
+    /**
+     * The application asks for more. The records that its loop has not reached are read again, except those of paused
+     * partitions. A slow loop may pause its partitions and poll in between, only to stay in its group.
+     */
     void beforePoll() {
-        rewind(records.restOfLoop());
+        Map<TopicPartition, OffsetAndMetadata> firsts = positionsBefore(records.restOfLoop());
+        if (!firsts.keySet().removeIf(partition -> assigned.of(partition).isPaused())) {
+            records = NONE;
+        }
+        rewind(firsts);
     }
 
     /** The application stops reading. The records that may be unhandled are left for the next reader. */
     void beforeLeaving() {
-        rewind(records.unhandled());
+        rewind(positionsBefore(records.unhandled()));
+        records = NONE;
     }
 
     /** Returns the positions, without the records that the application's loop has not reached. */
@@ -56,16 +75,16 @@ final class ConsumerLastPoll {
         return positions;
     }
 
-    private void rewind(List<ConsumerRecord> unread) {
-        positionsBefore(unread)
-                .forEach((partition, first) -> assigned.of(partition).seek(first.offset()));
-        records = NONE;
+    private void rewind(Map<TopicPartition, OffsetAndMetadata> firsts) {
+        firsts.forEach((partition, first) -> assigned.of(partition).seek(first.offset()));
+        sought.addAll(firsts.keySet());
     }
 
     private Map<TopicPartition, OffsetAndMetadata> positionsBefore(Collection<ConsumerRecord> unread) {
         Map<TopicPartition, OffsetAndMetadata> firsts = new HashMap<>();
         for (ConsumerRecord record : unread) {
-            if (!sought.contains(record.topicPartition()) && assigned.isPast(record)) {
+            boolean isCommitted = record.offset() < committed.getOrDefault(record.topicPartition(), 0L);
+            if (!isCommitted && !sought.contains(record.topicPartition()) && assigned.isPast(record)) {
                 firsts.putIfAbsent(record.topicPartition(), OffsetAndMetadata.of(record.offset()));
             }
         }

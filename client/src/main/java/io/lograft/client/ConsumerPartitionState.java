@@ -200,6 +200,10 @@ final class ConsumerPartitionState {
         advanceTo(offset, -1);
     }
 
+    boolean isPaused() {
+        return isPaused;
+    }
+
     void pause() {
         if (!isPaused) {
             isPaused = true;

@@ -158,7 +158,7 @@ final class ConsumerPoller {
     }
 
     /**
-     * Continues decoding the current chunk. Returns false if a failure must wait until the records so far are returned.
+     * Continues decoding the current chunk. Returns false if a failure or a warning must wait until the records so far are returned.
      */
     private boolean readCurrent(List<ConsumerRecord> records, int max) {
         FetchedChunk chunk = current.chunk();
@@ -181,9 +181,13 @@ final class ConsumerPoller {
             return fail(failure, records, true);
         } else if (chunk.records() == null) {
             long wanted = partition.position();
+            boolean isSkip = wanted != ConsumerPartitionState.UNKNOWN && wanted != chunk.position();
+            if (isSkip && !records.isEmpty()) {
+                return false; // The warning's listener may throw.
+            }
             partition.foundAt(chunk.position());
             finishChunk();
-            if (wanted != ConsumerPartitionState.UNKNOWN && wanted != chunk.position()) {
+            if (isSkip) {
                 warnings.skipped(chunk.partition(), wanted, chunk.position());
             }
         } else if (current.read(partition, records, max)) {

@@ -46,6 +46,7 @@ final class ConsumerRebalanceHandler {
 
     private final Session session;
     private final AssignedPartitions reading;
+    private final ConsumerLastPoll lastPoll;
     private final BlockingOffsetLookup offsetQueries;
     private final ClientGroupMemberRuntime runtime;
     private final String groupId;
@@ -75,12 +76,14 @@ final class ConsumerRebalanceHandler {
     ConsumerRebalanceHandler(
             Session session,
             AssignedPartitions reading,
+            ConsumerLastPoll lastPoll,
             Runnable onStep,
             String groupId,
             ConsumerOptions options,
             long requestTimeoutMs) {
         this.session = session;
         this.reading = reading;
+        this.lastPoll = lastPoll;
         this.groupId = groupId;
         this.requestTimeoutMs = requestTimeoutMs;
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
@@ -355,7 +358,7 @@ final class ConsumerRebalanceHandler {
 
     private Map<TopicPartition, OffsetAndMetadata> changedPositions(Set<TopicPartition> partitions) {
         beforeCommit.run();
-        Map<TopicPartition, OffsetAndMetadata> offsets = reading.positions();
+        Map<TopicPartition, OffsetAndMetadata> offsets = lastPoll.seenPositions();
         offsets.keySet().retainAll(partitions);
         offsets.entrySet()
                 .removeIf(entry -> Long.valueOf(entry.getValue().offset()).equals(autoCommitted.get(entry.getKey())));

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import java.util.concurrent.locks.ReentrantLock;
 import io.lograft.client.core.produce.ClientTransactionStateMachine;
 import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
@@ -39,11 +40,13 @@ public final class ExactlyOnceStage implements AutoCloseable {
     /** Records that fail this often in a row probably take longer than the transaction's timeout. */
     private static final int ABORTS_MAX = 20;
 
+    private static final long CLOSE_WAIT_MS = 30_000;
+
     private final Consumer consumer;
     private final TransactionalProducer producer;
     private final CountDownLatch stopped = new CountDownLatch(1);
     /** Held while the stage runs, so that closing waits for the present transaction. */
-    private final Object running = new Object();
+    private final ReentrantLock running = new ReentrantLock();
     /** The offsets of this stage's last commits. */
     private final Map<TopicPartition, Long> committed = new HashMap<>();
 
@@ -64,19 +67,19 @@ public final class ExactlyOnceStage implements AutoCloseable {
      * producer has taken over the transactional id. The next run continues after the last commit.
      */
     public void run(Collection<String> topics, Function<ConsumerRecord, List<ProducerRecord>> function) {
-        synchronized (running) {
-            try (consumer;
-                    producer) {
-                if (!isStopped()) {
-                    consumer.subscribe(topics);
-                }
-                int aborts = 0;
-                while (!isStopped()) {
-                    aborts = process(consumer.poll(POLL, pollRecordsMax), function, aborts) ? 0 : aborts + 1;
-                }
-            } finally {
-                stopped.countDown();
+        running.lock();
+        try (consumer;
+                producer) {
+            if (!isStopped()) {
+                consumer.subscribe(topics);
             }
+            int aborts = 0;
+            while (!isStopped()) {
+                aborts = process(consumer.poll(POLL, pollRecordsMax), function, aborts) ? 0 : aborts + 1;
+            }
+        } finally {
+            stopped.countDown();
+            running.unlock();
         }
     }
 
@@ -196,18 +199,42 @@ public final class ExactlyOnceStage implements AutoCloseable {
         return stopped.getCount() == 0;
     }
 
-    /** Lets the present transaction end, leaves the group, and makes {@link #run} return. The function may call it too. */
+    /**
+     * Lets the present transaction end, leaves the group, and makes {@link #run} return. The function may call it too.
+     * A transaction that does not end within 30 seconds is aborted.
+     */
     @Override
     public void close() {
         stopped.countDown();
-        if (Thread.holdsLock(running)) {
+        if (running.isHeldByCurrentThread()) {
             return;
         }
         consumer.wakeup();
-        synchronized (running) {
-            try (consumer) {
-                producer.close();
+        boolean hasEnded = awaitEnd();
+        try (consumer) {
+            producer.close();
+        } finally {
+            if (hasEnded) {
+                running.unlock();
             }
         }
+    }
+
+    /** Returns true if this thread has got the lock of the run. */
+    private boolean awaitEnd() {
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            if (running.tryLock(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                return true;
+            }
+            LOG.warn("the stage's function has not returned within {} ms, so its transaction is aborted", CLOSE_WAIT_MS);
+        } catch (InterruptedException e) {
+            isInterrupted = true;
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return false;
     }
 }

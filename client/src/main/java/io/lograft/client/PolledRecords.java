@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import java.util.Spliterator;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -20,7 +21,7 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
     private final boolean[] isSeen;
     private final Thread poller = Thread.currentThread();
 
-    /** Whether the polling thread has begun a loop over the list. */
+    /** Whether the polling thread has begun a loop over the list: with an iterator, a stream or rising indexes. */
     private boolean hasLoop;
     /** Whether the application has asked for the size. For a program that only counts, that is all there is to see. */
     private boolean isCounted;
@@ -70,6 +71,9 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
         T item = items.get(index);
         if (index < isSeen.length) {
             isSeen[index] = true;
+            if (index == 1 && isSeen[0]) {
+                noteLoop();
+            }
         }
         return item;
     }
@@ -92,8 +96,20 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     @Override
     public Iterator<T> iterator() {
-        hasLoop |= Thread.currentThread() == poller;
+        noteLoop();
         return super.iterator();
+    }
+
+    @Override
+    public Spliterator<T> spliterator() {
+        noteLoop();
+        return super.spliterator();
+    }
+
+    private void noteLoop() {
+        if (Thread.currentThread() == poller) {
+            hasLoop = true;
+        }
     }
 
     @Override

@@ -140,9 +140,9 @@ public final class TransactionalProducer implements AutoCloseable {
         }
     }
 
-    /** Commits the consumer's {@linkplain Consumer#positions positions} in the transaction. */
+    /** Commits in the transaction what {@link Consumer#commit()} would commit. */
     public void sendOffsets(Consumer consumer) {
-        sendOffsets(consumer, consumer.positions());
+        sendOffsets(consumer, consumer.positionsToCommit());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.client.serde.DeserializationException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,12 +120,42 @@ class ConsumerApplicationTest {
         assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);
     }
 
-    @Test
-    void aProgramThatCatchesAFailureContinuesWithTheNextRecord() {
+    static Stream<Use> loopsThatThrowAtTheFifthRecord() {
+        return uses().filter(use -> use.committed() == 4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("loopsThatThrowAtTheFifthRecord")
+    void aProgramThatCatchesAFailureContinuesWithTheNextRecord(Use use) {
         Consumer consumer = subscribe();
-        ignoringFailure(() -> loop(firstPoll(consumer), 4));
+        ignoringFailure(() -> use.program().accept(firstPoll(consumer)));
 
         assertThat(firstPoll(consumer)).extracting(ConsumerRecord::offset).containsExactly(5L, 6L, 7L, 8L, 9L);
+    }
+
+    @Test
+    void aLoopThatPausesAndPollsToStayInItsGroupGetsNoRecordTwice() {
+        Consumer consumer = cluster.consumer("billing", ConsumerOptions.builder().autoCommit(Duration.ofNanos(1)).build());
+        List<ConsumerRecord> records = firstPoll(consumer.subscribe("orders"));
+        consumer.pause(List.of(ORDERS));
+        for (ConsumerRecord record : records) {
+            assertThat(consumer.poll(SHORT)).isEmpty();
+            assertThat(fake.groups.committed(ORDERS)).isLessThanOrEqualTo(record.offset() + 1);
+        }
+        consumer.resume(List.of(ORDERS));
+
+        assertThat(consumer.poll(SHORT)).isEmpty();
+        assertThat(consumer.position(ORDERS)).isEqualTo(10);
+    }
+
+    @Test
+    void closingDoesNotTakeBackTheProgramsOwnCommit() {
+        try (Consumer consumer = subscribe()) {
+            assertThat(firstPoll(consumer).iterator().next().offset()).isZero();
+            consumer.commit();
+        }
+
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(1);
     }
 
     @Test
@@ -137,16 +168,65 @@ class ConsumerApplicationTest {
     }
 
     @Test
-    void aCommitInsideALoopCoversTheCurrentRecordAndOneBeforeItCoversThePoll() {
+    void aCommitInsideALoopCoversTheCurrentRecord() {
         Consumer consumer = subscribe();
-        List<ConsumerRecord> records = firstPoll(consumer);
-        consumer.commit();
-        assertThat(fake.groups.committed(ORDERS)).isEqualTo(10);
-
-        for (ConsumerRecord record : records) {
+        for (ConsumerRecord record : firstPoll(consumer)) {
             consumer.commit();
             assertThat(fake.groups.committed(ORDERS)).isEqualTo(record.offset() + 1);
         }
+    }
+
+    @Test
+    void aCommitBeforeTheLoopCoversThePoll() {
+        try (Consumer consumer = subscribe()) {
+            firstPoll(consumer);
+            consumer.commit();
+        }
+
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(10);
+    }
+
+    @Test
+    void skippingAnUndecodableRecordSkipsNoUnseenOneBeforeIt() {
+        TypedConsumer<String, Long> consumer = new TypedConsumer<>(subscribe(), Serdes.string(), (topic, bytes) -> {
+            if (bytes[bytes.length - 1] == '5') {
+                throw new HandlerFailure();
+            }
+            return 0L;
+        });
+        List<Long> seen = new ArrayList<>();
+        while (!seen.contains(9L)) {
+            try {
+                consumer.poll(SHORT).stream().findFirst().ifPresent(first -> seen.add(first.record().offset()));
+            } catch (DeserializationException e) {
+                consumer.skip(e);
+            }
+        }
+
+        assertThat(seen).containsExactly(0L, 1L, 2L, 3L, 4L, 6L, 7L, 8L, 9L);
+    }
+
+    @Test
+    void aCallbackMayCloseAConsumerWhoseHandlerStillSends() {
+        fake.createTopic("invoices", 1);
+        Producer quick = cluster.producer();
+        Producer lingering = cluster.producer(ProducerOptions.builder().linger(Duration.ofMillis(300)).lingerMin(Duration.ofMillis(300)).build());
+        Consumer consumer = subscribe();
+
+        consumer.process(record -> {
+            if (record.offset() == 0) {
+                lingering.send(ProducerRecord.of("invoices", "late"));
+                return;
+            }
+            CountDownLatch closed = new CountDownLatch(1);
+            quick.send(ProducerRecord.of("invoices", "early"), (written, failure) -> {
+                consumer.close();
+                closed.countDown();
+            });
+            closed.await();
+        });
+
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(2);
     }
 
     @Test

@@ -63,6 +63,10 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
      * polled after that.
      */
     public List<TypedConsumerRecord<K, V>> poll(Duration timeout) {
+        if (failure != null) {
+            // Unseen records before the one that has failed come first, or skipping that one would skip them too.
+            consumer.replaceLastPoll(List.<ConsumerRecord>of(), record -> record);
+        }
         throwFailure();
         List<TypedConsumerRecord<K, V>> decoded = new ArrayList<>();
         Set<TopicPartition> stopped = new HashSet<>();

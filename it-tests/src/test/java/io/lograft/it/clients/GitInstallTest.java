@@ -31,7 +31,7 @@ class GitInstallTest {
             throw LeftOut.forLackOf("a git repository", "the installation from git");
         }
         String python = Shell.inRoot()
-                .run(WAIT, "examples/python-with", "grpc", "google.protobuf", "pip", "setuptools", "wheel")
+                .run(WAIT, "examples/python-with", "grpc", "setuptools", "wheel", "pip")
                 .orFail()
                 .strip();
         String commands = PageProgram.after("## Install", "docs/guides/python-and-node.md", "bash")

@@ -1,5 +1,10 @@
 package io.lograft.it.clients;
 
+import io.lograft.proto.v1.OffsetReset;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.model.TopicPartition;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusException;
@@ -37,7 +42,7 @@ class SubscribeUntilEndTest {
 
     /** Each partition with records ends with the marker of a transaction, which no client commits. The last is empty. */
     @Test
-    void allMembersEndOnceTheGroupHasReadFromItsStartTimeToTheEnds() throws Exception {
+    void allMembersEndOnceTheyHaveReadFromTheStartTimeToTheEnds() throws Exception {
         long nowMs = System.currentTimeMillis();
         try (Lograft cluster = Lograft.connect(shared.bootstrap());
                 RawCalls calls = new RawCalls(shared.brokers().address(1));
@@ -51,7 +56,8 @@ class SubscribeUntilEndTest {
                     .setCreditBytes(1)
                     .setReportStart(true)
                     .setStartTimeMs(nowMs - 1_000)
-                    .setUntilEnd(true)
+                    .setOffsetReset(OffsetReset.OFFSET_RESET_LATEST)
+.setUntilEnd(true)
                     .build();
             List<BlockingClientCall<SubscribeRequest, SubscribeResponse>> streams = new ArrayList<>();
             for (int member = 0; member < 2; member++) {
@@ -83,6 +89,28 @@ class SubscribeUntilEndTest {
             assertThat(read)
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.range(0, 30).mapToObj(n -> "wanted " + n).toList());
+        }
+    }
+
+    @Test
+    void aGroupThatHasCommittedTheEndsGetsItsPartitionsFirstAndNoTransactionalSeekBelowThem() throws Exception {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap());
+                RawCalls calls = new RawCalls(shared.brokers().address(1))) {
+            cluster.admin().createTopic(NewTopic.of("replayed").withPartitions(1));
+            cluster.producer().send(ProducerRecord.of("replayed", "read")).join();
+            cluster.consumer("replayer").commit(Map.of(new TopicPartition("replayed", 0), OffsetAndMetadata.of(1)));
+            var stream = LogServiceGrpc.newBlockingV2Stub(calls.channel()).withDeadlineAfter(WAIT).subscribe();
+            SubscribeRequest.Builder start = SubscribeRequest.newBuilder();
+            start.getStartBuilder().addTopics("replayed").setGroup("replayer").setCreditBytes(1).setUntilEnd(true).setTransactional(true);
+            stream.write(start.build());
+            assertThat(stream.read().getAssignedCount()).isOne();
+            assertThat(stream.read().getAtEnd()).isTrue();
+
+            SubscribeRequest.Builder seek = SubscribeRequest.newBuilder();
+            seek.getSeekBuilder().addTargetsBuilder().setTopic("replayed").setOffset(0);
+            stream.write(seek.build());
+
+            assertThatThrownBy(stream::read).hasMessageContaining("cannot seek to offset 0 of replayed-0");
         }
     }
 

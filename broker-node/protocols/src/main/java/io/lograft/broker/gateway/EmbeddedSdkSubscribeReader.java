@@ -1,5 +1,7 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.client.group.GroupDescription;
+import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -53,6 +55,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     private final EmbeddedConsumerMemoryBudget.ConsumerMemory memory;
     private final ForwardedRequestTracker forwarded;
     private final Runnable closed;
+    private final Supplier<GroupDescription> group;
     private long checkedNs = System.nanoTime();
     /** The partitions announced to a client without a group. */
     private final Set<TopicPartition> announced = new HashSet<>();
@@ -75,8 +78,9 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         this.forwarded = forwarded;
         this.closed = client::close;
         this.start = start;
+        this.group = () -> client.cluster().admin().groups().describe(start.getGroup());
         this.consumer = client.cluster()
-                .consumerWithin(memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options);
+                .consumerWithin(memory, Optional.of(start.getGroup()).filter(name -> !name.isEmpty()), options);
     }
 
     static ConsumerOptions options(
@@ -87,7 +91,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         return ConsumerOptions.builder()
                 .offsetReset(
                         switch (start.getOffsetReset()) {
-                            case OFFSET_RESET_LATEST -> OffsetReset.LATEST;
+                            // The consumer would commit the latest offset before the start time is looked up.
+                            case OFFSET_RESET_LATEST -> start.hasStartTimeMs() ? OffsetReset.EARLIEST : OffsetReset.LATEST;
                             case OFFSET_RESET_ERROR -> OffsetReset.ERROR;
                             case OFFSET_RESET_EARLIEST, OFFSET_RESET_UNSPECIFIED, UNRECOGNIZED -> OffsetReset.EARLIEST;
                         })
@@ -112,7 +117,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             listener = partitions;
             Map<TopicPartition, Long> offsets = assign();
             if (start.getUntilEnd()) {
-                end = new SubscribeEndTracker(consumer, false, offsets.keySet());
+                end = new SubscribeEndTracker(consumer, group, offsets.keySet());
             }
             partitions.assigned(resolved(offsets));
         } else {
@@ -121,7 +126,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                 List<TopicPartition> all = start.getTopicsList().stream()
                         .flatMap(topic -> consumer.partitionsOf(topic).stream())
                         .toList();
-                end = new SubscribeEndTracker(consumer, true, all);
+                end = new SubscribeEndTracker(consumer, group, all);
             }
             consumer.subscribe(start.getTopicsList(), start.getTopicPattern(), listener(partitions));
         }
@@ -313,6 +318,16 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     @Override
     public Map<TopicPartition, Long> seek(Map<TopicPartition, SubscribeRequest.SeekTarget> targets) {
         Map<TopicPartition, Long> offsets = SubscribeOffsetLookup.ofTargets(consumer, targets);
+        if (start.getTransactional()) {
+            consumer.committed(offsets.keySet()).forEach((partition, committed) -> {
+                if (offsets.get(partition) < committed.offset()) {
+                    throw new LograftException(
+                            ErrorCode.INVALID_REQUEST,
+                            "a transactional stream cannot seek to offset " + offsets.get(partition) + " of " + partition
+                                    + ", because its group has committed " + committed.offset());
+                }
+            });
+        }
         offsets.forEach(consumer::seek);
         return offsets;
     }

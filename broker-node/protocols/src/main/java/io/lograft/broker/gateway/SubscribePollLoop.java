@@ -375,6 +375,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private void drop(Set<TopicPartition> partitions) {
         assigned.removeAll(partitions);
         held.removeAll(partitions);
+        isEndReported = false;
         takePending(partitions);
     }
 
