@@ -25,7 +25,7 @@ from ._reading import Callback, Callbacks, ignore, to_positions
 from ._records import Data, Headers, Message, Published, as_bytes, encode, epoch_ms
 from ._security import Security
 from ._subscription import Subscription
-from ._timeouts import DEFAULT_TIMEOUTS
+from ._timeouts import DEFAULT_TIMEOUTS, POLL_INTERVAL_MAX
 from ._transactions import Transactions
 from ._worker import Worker
 from .v1 import log_service_pb2 as log
@@ -101,12 +101,7 @@ class Cluster:
         return self
 
     def __exit__(self, *exception: object) -> None:
-        try:
-            # The block has ended, so no loop of this thread continues, even if its iterator still exists.
-            if not self._connection.is_inherited:
-                self._close_subscriptions(math.inf)
-        finally:
-            self.close()
+        self.close()
 
     def publish(
         self,
@@ -162,7 +157,7 @@ class Cluster:
         uncommitted: bool = False,
         buffer_bytes: int | None = None,
         release_timeout: float | None = None,
-        max_poll_interval: float = DEFAULT_TIMEOUTS["max_poll_interval"],
+        max_poll_interval: float | None = None,
         until_end: bool = False,
         idle_timeout: float | None = None,
         on_assign: Callback | None = None,
@@ -180,6 +175,7 @@ class Cluster:
         :param release_timeout: how many seconds a rebalance waits for the record that you are handling; up to 60.
             By default it waits for `max_poll_interval`.
         :param max_poll_interval: with a group, after how many seconds with one record or list the partitions are lost.
+            By default that is 300, and becomes twice the time of a single record that has taken longer.
         :param until_end: ends at the ends that the partitions have when reading begins.
         :param idle_timeout: ends after this many seconds without a record.
         :param on_assign: is called with a list of new (topic, partition) pairs, before their first record. It may seek.
@@ -189,8 +185,9 @@ class Cluster:
         self._connection.check_process()
         if not isinstance(start, datetime) and start not in _RESETS:
             raise ValueError(f"start is earliest, latest, error or a datetime, not {start!r}")
-        if not 0.001 <= max_poll_interval <= 86_400:
-            raise ValueError(f"max_poll_interval {max_poll_interval} is not from 0.001 to 86400 seconds")
+        interval = DEFAULT_TIMEOUTS["max_poll_interval"] if max_poll_interval is None else max_poll_interval
+        if not 0.001 <= interval <= POLL_INTERVAL_MAX:
+            raise ValueError(f"max_poll_interval {interval} is not from 0.001 to {POLL_INTERVAL_MAX} seconds")
         subscription = Subscription(
             self._connection,
             log.SubscribeRequest.Start(
@@ -207,11 +204,12 @@ class Cluster:
                 isolation="ISOLATION_LEVEL_UNCOMMITTED" if uncommitted else "ISOLATION_LEVEL_COMMITTED",
                 credit_bytes=INITIAL_BYTES if buffer_bytes is None else buffer_bytes,
                 release_timeout_ms=int(release_timeout * 1000) if group and release_timeout else 0,
-                max_poll_interval_ms=round(max_poll_interval * 1000) if group else 0,
+                max_poll_interval_ms=round(interval * 1000) if group else 0,
             ),
             grows=buffer_bytes is None,
             callbacks=Callbacks(on_assign or ignore, on_revoke or ignore, on_lost or ignore),
             idle_timeout=idle_timeout,
+            extends_interval=max_poll_interval is None,
         )
         with self._lock:
             self._subscriptions.add(subscription)
@@ -239,8 +237,9 @@ class Cluster:
     def close(self, timeout: float | None = None) -> None:
         """Stops the workers and subscriptions, waits for the records that they are handling, and then flushes.
 
-        A handler or a loop cannot wait for itself. Called from there, or from a signal handler that has interrupted a
-        loop, this flushes and returns, and the cluster closes when the current records are handled.
+        A subscription that the caller itself loops over or polls leaves its group at once, and its current record is
+        delivered again. Called from a queue handler, a callback, a transformation or a signal handler that has
+        interrupted a loop, this flushes and returns, and the cluster closes when the current records are handled.
 
         :param timeout: ends the wait after this many seconds, and fails the records that are not acknowledged by then.
         """
@@ -248,8 +247,13 @@ class Cluster:
             return  # The queued records are the parent's.
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         self._stop()
-        if not self._is_caller():
-            return self._finish(deadline)
+        with contextlib.ExitStack() as steps:  # Each step runs even if another one raises, the last one first.
+            steps.callback(self._finish_later if self._is_caller() else self._finish, deadline)
+            for subscription in self._readers()[0]:
+                if subscription._is_owner() and not subscription._is_caller():
+                    steps.callback(subscription.close, max(0.0, deadline - time.monotonic()))
+
+    def _finish_later(self, deadline: float) -> None:
         threading.Thread(target=self._finish_unobserved, args=(deadline,), name="lograft-close", daemon=True).start()
         # The application may have left a loop for good, and kept its iterator.
         if any(each._is_caller() for each in self._readers()[0]):
@@ -257,7 +261,7 @@ class Cluster:
         for subscription in self._readers()[0]:
             subscription._commit_handled(deadline - time.monotonic())
         for publisher in self._publishers():
-            publisher.flush(None if timeout is None else deadline - time.monotonic())
+            publisher.flush(None if deadline == math.inf else deadline - time.monotonic())
 
     def _stop(self) -> None:
         """The part of closing that does not wait."""

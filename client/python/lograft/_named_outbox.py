@@ -2,7 +2,6 @@
 
 import functools
 import itertools
-import zlib
 from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -12,7 +11,7 @@ from ._batch import BATCH_BYTES, BATCH_RECORDS, running_future
 from ._errors import LograftError, of_failure
 from ._failures import Failures
 from ._outbox import BUFFER_BYTES, BUFFER_RECORDS, LOOKUP_PAUSE_SECONDS, MISSING_TOPIC_SECONDS, REFRESH_SECONDS, Queued
-from ._partitioner import murmur2
+from ._partitioner import murmur2, named_producer_id, spread_sequence
 from ._records import Partition, Published, frame
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
@@ -41,7 +40,7 @@ class NamedOutbox:
     """
 
     def __init__(self, name: str, timeout: float, wake: Callable[[], None]) -> None:
-        self._name_hash = zlib.crc32(name.encode())
+        self._producer_id = named_producer_id(name)
         self._timeout = timeout
         self._wake = wake
         self.failures = Failures()
@@ -159,7 +158,7 @@ class NamedOutbox:
         """Without a key the sequence decides, so that a restarted application makes the same choice."""
         if entry.partition is None:
             key, sequence = entry.record.key, entry.record.number
-            entry.partition = (self._name_hash + sequence // BATCH_RECORDS if key is None else murmur2(key)) % count
+            entry.partition = (spread_sequence(self._producer_id, sequence) if key is None else murmur2(key)) % count
 
     def _on_result(self, entry: _Entry, result: log.PublishResponse) -> LograftError | None:
         assert entry.partition is not None

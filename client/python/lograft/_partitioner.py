@@ -1,5 +1,6 @@
 """Chooses a record's partition once, so that a resent record goes to the same one even if the topic has grown."""
 
+import hashlib
 import random
 import struct
 from collections.abc import Container, Sequence
@@ -10,6 +11,7 @@ from ._records import Partition
 _SEED = 0x9747B28C
 _MULTIPLIER = 0x5BD1E995
 _MASK = 0xFFFF_FFFF
+_SEQUENCES_TOGETHER = 1_000
 _words = struct.Struct("<I").iter_unpack
 
 
@@ -24,6 +26,17 @@ def murmur2(key: bytes) -> int:
         mixed = (mixed ^ int.from_bytes(key[whole:], "little")) * _MULTIPLIER & _MASK
     mixed = (mixed ^ mixed >> 13) * _MULTIPLIER & _MASK
     return (mixed ^ mixed >> 15) & 0x7FFF_FFFF
+
+
+def named_producer_id(name: str) -> int:
+    """As in the Java SDK: the first 62 bits of the name's SHA-256, with bit 62 set."""
+    return 1 << 62 | int.from_bytes(hashlib.sha256(name.encode()).digest()[:8], "big") >> 2
+
+
+def spread_sequence(producer_id: int, sequence: int) -> int:
+    """Takes the place of a key's hash. All clients agree on it, so that any of them can resend another's records."""
+    total = producer_id + sequence // _SEQUENCES_TOGETHER
+    return total - (1 << 64) if total >> 63 else total  # Java's long overflows.
 
 
 class Partitioner:

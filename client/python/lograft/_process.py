@@ -4,7 +4,6 @@ import atexit
 import functools
 import inspect
 import os
-import signal
 import sys
 import threading
 from collections.abc import Callable
@@ -32,12 +31,16 @@ def prepare() -> None:
 
 
 def is_in_signal_handler() -> bool:
-    """True if a function on this thread's stack is installed as the handler of a signal."""
-    handlers = {getattr(signal.getsignal(number), "__code__", None) for number in signal.valid_signals()}
+    """True if a signal has interrupted this thread, but not if the application has called its handler by itself."""
     frame = inspect.currentframe()
-    while frame is not None and frame.f_code not in handlers:
+    while frame is not None and frame.f_back is not None:
+        # Python passes a handler the frame that it has interrupted.
+        names, rest, _, values = inspect.getargvalues(frame)
+        others = values.get(rest or "")
+        if any(each is frame.f_back for each in (*map(values.get, names), *(others if type(others) is tuple else ()))):
+            return True
         frame = frame.f_back
-    return frame is not None
+    return False
 
 
 @functools.cache

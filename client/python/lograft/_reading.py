@@ -72,6 +72,8 @@ class Reading:
         """The offset after the last handled record, for each assigned partition where it is known."""
         self.unanswered_commits = 0
         self.commit_failure: LograftError | None = None
+        self.callback_error: LograftError | None = None
+        """What a callback has raised last, which need not be a failure of this stream."""
         self.membership = ""
         """That of the records that were taken last."""
 
@@ -100,11 +102,13 @@ class Reading:
             self._deliveries.append(_Delivery(deque(response.records), credit, response.membership))
             self._drop_records(self._seeks)
             self._rewind_paused()
+        if response.revoked or response.lost:
+            self._is_end_reported = False
         if response.assigned:
             self._on_assigned(response.assigned)
         if response.revoked:
             revoked = _partitions(response.revoked)
-            self._callbacks.on_revoke(revoked)
+            self._call_back(self._callbacks.on_revoke, revoked)
             self.commit()
             self._drop(revoked)
             self._send(log.SubscribeRequest(release=log.SubscribeRequest.Release(partitions=response.revoked)))
@@ -210,7 +214,7 @@ class Reading:
         if added := offsets.keys() - self.assigned:
             self.assigned |= added
             self.resume(added)
-            self._callbacks.on_assign(sorted(added))
+            self._call_back(self._callbacks.on_assign, sorted(added))
 
     def _on_sought(self, result: log.SubscribeResponse.SeekResult) -> None:
         partition = result.topic, result.partition
@@ -240,7 +244,14 @@ class Reading:
         lost = sorted(self.assigned.intersection(partitions))
         self._drop(list(partitions))
         if lost:
-            self._callbacks.on_lost(lost)
+            self._call_back(self._callbacks.on_lost, lost)
+
+    def _call_back(self, callback: Callback, partitions: list[Partition]) -> None:
+        try:
+            callback(partitions)
+        except LograftError as error:
+            self.callback_error = error
+            raise
 
     def _drop(self, partitions: Collection[Partition]) -> None:
         self._drop_records(set(partitions))

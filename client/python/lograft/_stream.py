@@ -35,6 +35,8 @@ class QueuedStream(Generic[Response]):
         self.link = link
         self.has_ended = False
         """True once the broker has ended the stream without an error."""
+        self.has_failed = False
+        """True as soon as the stream has ended with an error, even if earlier responses still wait."""
         self.first_response: Response | None = None
         self._is_closed = False
         self._requests: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
@@ -93,6 +95,7 @@ class QueuedStream(Generic[Response]):
                 self._responses.put(each)
             self._responses.put(None)
         except LograftError as error:
+            self.has_failed = True
             self._responses.put(error)
             if not self._is_closed:
                 on_failure(error)

@@ -42,19 +42,26 @@ class Subscription:
         grows: bool = False,
         callbacks: Callbacks = Callbacks(),
         idle_timeout: float | None = None,
+        extends_interval: bool = False,
     ) -> None:
         self._grows = grows
         self._connection = connection
         self._start = start
         self._callbacks = callbacks
         self._idle_timeout = math.inf if idle_timeout is None else idle_timeout
-        self._pace = Pace(start.max_poll_interval_ms / 1000)
+        self._pace = Pace(start.max_poll_interval_ms / 1000, may_extend=extends_interval)
         self._retries = Retries()
         self._stream: SubscribeStream | None = None
         self._reading = Reading(lambda request: None, has_group=False)
         self._changes = TopicChanges()
         self._current: list[Record] = []
         """The records that the application holds, and that do not count as handled yet."""
+        self._has_dropped_current = False
+        """True if the subscription was closed while the application held records."""
+        self._commit_error: LograftError | None = None
+        """What :meth:`commit` has raised last. A callback may pass it on."""
+        self._while_waiting: Callable[[], None] = lambda: None
+        """Runs on the owner's thread while no record is there. It may commit, seek, pause and resume."""
         self._taken_count = 0
         self._taken_at = 0.0
         self._idle_since: float | None = None
@@ -132,11 +139,17 @@ class Subscription:
 
     def commit(self) -> None:
         """Commits now, including the current record, and waits for the broker. Raises LograftError if that fails."""
-        if not self._start.group or self._stream is None:
+        if not self._start.group or self._owner is None or self._has_dropped_current:
             raise ValueError("commit needs a group, and is called inside the loop or after a poll")
+        if self._stream is None:
+            return  # The application holds no record while there is no stream.
         with self._inside():
             self._mark_handled()
-            self._stream.await_commits(self._reading)
+            try:
+                self._stream.await_commits(self._reading)
+            except LograftError as error:
+                self._commit_error = error
+                raise
 
     def assignment(self) -> list[Partition]:
         """The (topic, partition) pairs that this subscription reads now. Empty until reading has begun."""
@@ -184,17 +197,33 @@ class Subscription:
         stream, owner = self._stream, self._owner
         if stream is None or self._is_inside or (owner and owner.is_alive() and owner is not threading.current_thread()):
             return
-        self._current = []  # A commit in on_revoke must not include them.
-        with self._inside(), contextlib.ExitStack() as steps:
-            steps.callback(self._leave, stream, _CLOSE_TIMEOUT if timeout is None else min(timeout, _CLOSE_TIMEOUT))
-            if self._reading.assigned:
+        dropped, self._current = self._current, []  # A commit in on_revoke must not include them.
+        with self._inside():
+            try:
+                self._give_up_partitions(stream)
+            finally:
+                self._has_dropped_current = bool(dropped)
+                self._leave(stream, _CLOSE_TIMEOUT if timeout is None else min(timeout, _CLOSE_TIMEOUT))
+
+    def _give_up_partitions(self, stream: SubscribeStream) -> None:
+        try:
+            if self._start.group and stream.has_failed:
+                self._reading.on_stream_end()
+            elif self._reading.assigned:
                 self._callbacks.on_revoke(self.assignment())
+        except LograftError as error:
+            if error is not self._commit_error or not (error.retriable or error.code in FENCED):
+                raise
+            LOG.warning("the last offsets may not be committed: %s", error)
+
+    def _is_owner(self) -> bool:
+        return self._owner is threading.current_thread()
 
     def _is_caller(self) -> bool:
-        """True if this thread is in the middle of reading, so that it cannot wait for the end of that."""
-        if self._owner is not threading.current_thread():
+        """True if a callback or a signal handler has interrupted this thread's reading, and so cannot wait for its end."""
+        if not self._is_owner():
             return False
-        return self._is_looping or self._is_inside or (bool(self._current) and _process.is_in_signal_handler())
+        return self._is_inside or ((self._is_looping or bool(self._current)) and _process.is_in_signal_handler())
 
     def _is_busy(self) -> bool:
         """True while another thread reads. One that has outlasted the poll interval may never come back."""
@@ -202,11 +231,11 @@ class Subscription:
         if owner is None or owner is threading.current_thread() or not owner.is_alive():
             return False
         is_in_time = time.monotonic() - self._taken_at < min(self._pace.interval, DEFAULT_TIMEOUTS["max_poll_interval"])
-        return self._is_inside or (is_in_time and (self._is_looping or bool(self._current)))
+        return self._is_inside or (is_in_time and not self.has_ended and (self._is_looping or bool(self._current)))
 
     def _commit_handled(self, timeout: float) -> None:
         """Commits without the current record, if this thread may do so now. The end of the loop reports a failure."""
-        if self._stream is not None and self._owner is threading.current_thread() and not self._is_inside:
+        if self._stream is not None and self._is_owner() and not self._is_inside:
             with self._inside(), contextlib.suppress(LograftError):
                 self._stream.await_commits(self._reading, min(timeout, _CLOSE_TIMEOUT))
 
@@ -259,6 +288,9 @@ class Subscription:
                     self.stop()
                 if now >= deadline:
                     break
+                # Without a group, a seek or a pause would wait for the partitions.
+                if self._start.group or self._reading.assigned:
+                    self._while_waiting()
                 wait = min(TICK, deadline - now)
             return []
         finally:
@@ -283,13 +315,19 @@ class Subscription:
             if stream.has_ended:
                 raise LograftError("UNAVAILABLE", f"{stream.link.address} ended the stream")
         except LograftError as error:
-            self._recover(error, self._retries.allows(error))
+            is_of_commit = error is self._commit_error
+            if error is self._reading.callback_error and not is_of_commit:
+                raise
+            self._recover(error, self._retries.allows(error) or (is_of_commit and error.code in FENCED))
 
     def _connect(self) -> SubscribeStream:
         stream = self._stream = SubscribeStream(self._connection.open(), self._on_failure)
         has_group, previous = bool(self._start.group), self._reading
         if not has_group:
             self._update_start_positions(stream.link)
+        if not self._expects_old_broker and self._pace.extend():
+            self._start.max_poll_interval_ms = round(self._pace.interval * 1000)
+            LOG.warning("a single record took too long, so max_poll_interval is now %g s", self._pace.interval)
         request = log.SubscribeRequest(start=self._start)
         if has_group and self._expects_old_broker and not self._start.release_timeout_ms:
             request.start.release_timeout_ms = _OLD_RELEASE_TIMEOUT_MS
@@ -318,7 +356,7 @@ class Subscription:
         for name, is_used in (
             ("until_end", self._start.until_end),
             ("a start time", self._start.HasField("start_time_ms")),
-            ("max_poll_interval", self._pace.interval not in (math.inf, DEFAULT_TIMEOUTS["max_poll_interval"])),
+            ("max_poll_interval", self._pace.interval < DEFAULT_TIMEOUTS["max_poll_interval"]),
             ("session_timeout", stream.link.session_timeout != DEFAULT_TIMEOUTS["session_timeout"]),
         ):
             if is_used:

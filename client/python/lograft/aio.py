@@ -18,11 +18,12 @@ import queue
 import threading
 import time
 import weakref
+from collections import deque
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Iterable
 from concurrent.futures import Future
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from . import _admin, _cluster, _named_producer, _subscription, _worker
+from . import _admin, _cluster, _named_producer, _process, _subscription, _worker
 from ._handling import CALLED_BY, Delivery, check_handler
 from ._publisher import Publisher
 from ._reading import Callback
@@ -227,10 +228,6 @@ class Cluster(_Producer):
         return self
 
     async def __aexit__(self, *exception: object) -> None:
-        # The block has ended, so no loop of this task continues, even if its iterator still exists.
-        for subscription in self._subscriptions:
-            if subscription._task is asyncio.current_task():
-                subscription._iterator = None
         await self.close()
 
     send = _sending(_cluster.Cluster.publish)
@@ -249,14 +246,18 @@ class Cluster(_Producer):
 
     def close(self, timeout: float | None = None) -> Coroutine[Any, Any, None]:
         """As :meth:`lograft.Cluster.close`. Cancelling fails the records that still wait, and logs their number."""
-        return self._close(timeout, _current_sender())
+        # A signal handler does not speak for the task that it has interrupted.
+        return self._close(timeout, threading.current_thread() if _process.is_in_signal_handler() else _current_sender())
 
     async def _close(self, timeout: float | None, caller: object) -> None:
         if self._blocking._connection.is_inherited:
             return
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         self._blocking._stop()
-        if self._blocking._is_caller() or any(each._is_caller(caller) for each in self._subscriptions):
+        for subscription in self._subscriptions:
+            if subscription._task is caller:
+                subscription._begin_closing(timeout)
+        if self._blocking._is_caller() or any(each._is_called_back() for each in self._subscriptions):
             self._finishing = self._finishing or asyncio.create_task(self._finish(deadline, None))
             for publisher in self._blocking._publishers():
                 await _flush(publisher, None if timeout is None else deadline - time.monotonic(), caller)
@@ -294,7 +295,7 @@ def _on_own_thread(method: Callable[Concatenate[Any, _P], _T]) -> Callable[Conca
     @functools.wraps(method)
     async def call(self: "Subscription", /, *arguments: _P.args, **options: _P.kwargs) -> _T:
         bound: Callable[..., _T] = getattr(self._blocking, method.__name__)
-        return await self._call(lambda: bound(*arguments, **options))
+        return await self._call_soon(lambda: bound(*arguments, **options))
 
     return call
 
@@ -309,6 +310,9 @@ class Subscription:
         self._loop: asyncio.AbstractEventLoop | None = None
         self._nested_calls: queue.SimpleQueue[Callable[[], None] | None] | None = None
         """While that thread waits for a callback or a transformation's function, it makes their calls."""
+        self._waiting_calls: deque[Callable[[], None]] = deque()
+        """That thread makes them as soon as it waits for records, or else in their turn."""
+        blocking._while_waiting = functools.partial(_make_calls, self._waiting_calls)
         self._task: asyncio.Task[Any] | None = None
         """The task that has asked for records last."""
         self._iterator: weakref.ref[AsyncGenerator[Any, None]] | None = None
@@ -359,7 +363,13 @@ class Subscription:
             self._is_transforming = False
             await self.close()
 
-    commit = _on_own_thread(_subscription.Subscription.commit)
+    async def commit(self) -> None:
+        """As :meth:`lograft.Subscription.commit`."""
+        if self._closing is None or self._nested_calls is not None:
+            return await self._call_soon(self._blocking.commit)
+        await self.close()
+        self._blocking.commit()  # Without a stream this does not block.
+
     seek = _on_own_thread(_subscription.Subscription.seek)
     seek_to_beginning = _on_own_thread(_subscription.Subscription.seek_to_beginning)
     seek_to_end = _on_own_thread(_subscription.Subscription.seek_to_end)
@@ -382,13 +392,17 @@ class Subscription:
 
     async def close(self, timeout: float | None = None) -> None:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
+        if closing := self._begin_closing(timeout):
+            await asyncio.shield(asyncio.wrap_future(closing))
+
+    def _begin_closing(self, timeout: float | None) -> "Future[None] | None":
         self.stop()
         if self._is_transforming or self._is_called_back():
-            return  # The caller may be its function or a callback, and the subscription closes when it has stopped.
+            return None  # The caller may be its function or a callback, and the subscription closes when it has stopped.
         if self._closing is None:
             self._closing = self._thread.submit(lambda: self._blocking.close(timeout))
             self._thread.finish()
-        await asyncio.shield(asyncio.wrap_future(self._closing))
+        return self._closing
 
     def _iterate(self, max_records: int, present: Callable[[list[Record]], _T]) -> AsyncGenerator[_T, None]:
         async def iterate() -> AsyncGenerator[_T, None]:
@@ -413,10 +427,6 @@ class Subscription:
     def _is_called_back(self) -> bool:
         return self._nested_calls is not None and CALLED_BY.get() is self
 
-    def _is_caller(self, caller: object) -> bool:
-        """True if this task is in the middle of reading, so that it cannot wait for the end of that."""
-        return self._is_called_back() or (self._task is caller and self._is_looping())
-
     def _is_busy(self, caller: object) -> bool:
         """True while another task reads."""
         is_reading = self._task is not None and self._task is not caller and not self._task.done() and self._closing is None
@@ -432,6 +442,16 @@ class Subscription:
         if self._closing is not None:
             raise ValueError("the subscription is closed")
         return asyncio.wrap_future(self._thread.submit(step))
+
+    def _call_soon(self, step: Callable[[], _T]) -> "asyncio.Future[_T]":
+        """As :meth:`_call`, but the step does not queue behind another task's wait for records."""
+        if self._nested_calls is not None or self._closing is not None:
+            return self._call(step)
+        future: Future[_T] = Future()
+        call, waiting = functools.partial(run_into, future, step), self._waiting_calls
+        waiting.append(call)
+        self._call(lambda: waiting.popleft()() if waiting and waiting[0] is call else None)
+        return asyncio.wrap_future(future)
 
     def _call_back(self, function: Callable[[_T], object], argument: _T) -> Any:
         """Runs the application's function on the event loop, for the subscription's thread."""
@@ -451,6 +471,11 @@ class Subscription:
         while call := calls.get():
             call()
         return result.result()
+
+
+def _make_calls(calls: deque[Callable[[], None]]) -> None:
+    while calls:
+        calls.popleft()()
 
 
 class Worker:

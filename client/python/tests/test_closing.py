@@ -1,6 +1,7 @@
 """Closing a cluster whose handlers still run, and then publish."""
 
 import asyncio
+import functools
 import signal
 import threading
 import time
@@ -60,7 +61,7 @@ class ClosingTest(unittest.IsolatedAsyncioTestCase):
                 self.assert_finished()
 
     def test_the_current_record_of_a_loop_finishes_and_is_committed(self):
-        for way, close in self.ways_to_close():
+        for way, close in list(self.ways_to_close())[1:]:
             with self.subTest(way):
                 for record in self.connect(ORDERS).subscribe("orders", group="billing"):
                     self.handler(close)(record)
@@ -75,13 +76,66 @@ class ClosingTest(unittest.IsolatedAsyncioTestCase):
         self.assert_finished()
         self.assertEqual(self.committed(), [2])
 
-    def test_a_kept_iterator_does_not_hold_back_the_commit(self):
-        orders = iter(self.connect(ORDERS).subscribe("orders", group="billing"))
-        next(orders), next(orders)
-        self.cluster.close()
+    def test_a_signal_handler_need_not_be_a_plain_function(self):
+        orders = self.connect(ORDERS).subscribe("orders", group="billing")
+        signal.signal(signal.SIGUSR1, functools.partial(lambda cluster, number, frame: cluster.close(), self.cluster))
+        for _ in orders:
+            signal.raise_signal(signal.SIGUSR1)
 
         self.assertEqual(self.committed(), [1])
-        orders.close()
+
+    def test_a_loop_that_closes_the_cluster_leaves_at_once_without_its_current_record(self):
+        for close in lambda: self.cluster.close(), lambda: signal.getsignal(signal.SIGUSR1)(signal.SIGUSR1, None):
+            orders = self.connect(ORDERS).subscribe("orders", group="billing")
+            for record in orders:
+                if record.offset == 1:
+                    close()
+                    self.assertTrue(orders.has_ended)
+                    self.assertRaises(ValueError, orders.commit)
+            self.assertEqual(self.committed(), [1])
+
+    def test_two_loops_that_close_the_cluster_do_not_wait_for_each_other(self):
+        cluster, both = Cluster(ScriptedConnection(ORDERS, ORDERS), 600.0), threading.Barrier(2)
+
+        def read():
+            for _ in cluster.subscribe("orders", group="billing"):
+                both.wait(WAIT)
+                cluster.close(WAIT)
+                both.wait(WAIT)
+
+        other = threading.Thread(target=read)
+        with self.assertNoLogs("lograft", "WARNING"):
+            other.start()
+            read()
+            other.join()
+
+    def test_a_kept_iterator_does_not_keep_the_membership(self):
+        orders = self.connect(ORDERS).subscribe("orders", group="billing")
+        iterator = iter(orders)
+        next(iterator), next(iterator)
+        self.cluster.close()
+
+        self.assertEqual((orders.has_ended, self.committed()), (True, [1]))
+
+    async def test_a_task_that_closes_the_cluster_leaves_at_once_without_its_current_record(self):
+        cluster = aio.Cluster(self.connect(ORDERS))
+        orders = cluster.subscribe("orders", group="billing")
+        iterator = aiter(orders)
+        await anext(iterator), await anext(iterator)
+        await cluster.close()
+
+        self.assertTrue(orders.has_ended)
+        self.assertEqual(([each async for each in iterator], self.committed()), ([], [1]))
+
+    async def test_a_signal_that_interrupts_an_async_loop_lets_its_record_finish(self):
+        cluster, closing = aio.Cluster(self.connect(ORDERS)), []
+        signal.signal(signal.SIGUSR1, lambda *_: closing.append(asyncio.create_task(cluster.close())))
+        async for _ in cluster.subscribe("orders", group="billing"):
+            signal.raise_signal(signal.SIGUSR1)
+            await asyncio.sleep(0.05)
+        await closing[0]
+
+        self.assertEqual(self.committed(), [1])
 
     def test_the_timeout_ends_the_wait_for_a_handler_that_hangs(self):
         has_begun, may_end = threading.Event(), threading.Event()
@@ -107,12 +161,14 @@ class ClosingTest(unittest.IsolatedAsyncioTestCase):
             async for record in cluster.subscribe("orders", group="billing"):
                 await handle(record)
 
-        for is_own_task in True, False:
-            for script, use in (jobs, lambda: cluster.queue("jobs").process(handle)), (ORDERS, read):
-                with self.subTest(script=script, is_own_task=is_own_task):
-                    cluster = aio.Cluster(self.connect(script))
-                    await use()
-                    await asyncio.to_thread(self.assert_finished)
+        async def work():
+            await cluster.queue("jobs").process(handle)
+
+        for script, use, is_own_task in (jobs, work, True), (jobs, work, False), (ORDERS, read, False):
+            with self.subTest(script=script, is_own_task=is_own_task):
+                cluster = aio.Cluster(self.connect(script))
+                await use()
+                await asyncio.to_thread(self.assert_finished)
 
     async def test_a_close_after_leaving_an_async_loop_commits_before_it_returns(self):
         cluster = aio.Cluster(self.connect(ORDERS))

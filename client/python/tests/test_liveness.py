@@ -3,9 +3,11 @@
 import threading
 import time
 import unittest
+from unittest import mock
 
 from fakes import ScriptedConnection, death
 from lograft import Cluster, LograftError, Worker
+from lograft._timeouts import Pace
 from lograft.v1 import log_service_pb2 as log
 from test_subscription import PARTITION, records
 
@@ -89,6 +91,43 @@ class LivenessTest(SubscribingTest):
         time.sleep(0.04)
         self.assertLessEqual(len(next(batches)), 5)
         batches.close()
+
+    def intervals_around_a_slow_record(self, **options):
+        is_handling = threading.Event()
+
+        def ends(requests):
+            next(requests)
+            yield from (STARTED, ASSIGNED, records(0))
+            is_handling.wait()
+            raise death()
+
+        with mock.patch("lograft._cluster.DEFAULT_TIMEOUTS", {"max_poll_interval": 0.05}):
+            orders = self.subscribe(ends, serves(STARTED, ASSIGNED, records(0)), **options)
+        with self.assertLogs("lograft", "WARNING") as self.logs:
+            orders.poll(WAIT)
+            is_handling.set()
+            time.sleep(0.1)
+            orders.poll(WAIT)
+        return [self.sent("start", link)[0].max_poll_interval_ms for link in (0, 1)]
+
+    def test_a_record_that_outlasts_the_default_interval_gets_twice_its_time(self):
+        before, after = self.intervals_around_a_slow_record()
+
+        self.assertEqual(before, 50)
+        self.assertGreaterEqual(after, 200)
+        self.assertIn("max_poll_interval", self.logs.output[-1])
+
+    def test_an_interval_that_the_application_has_set_stays(self):
+        self.assertEqual(self.intervals_around_a_slow_record(max_poll_interval=0.05), [50, 50])
+
+    def test_only_a_single_slow_record_extends_the_interval_and_only_to_the_limit(self):
+        for count, seconds, interval in (1, 400, 800), (1, 50_000, 86_400), (2, 400, 300), (1, 250, 300):
+            pace = Pace(300, may_extend=True)
+            pace.on_handled(count, seconds)
+            self.assertEqual((pace.extend(), pace.interval), (interval > 300, interval))
+
+    def test_an_old_broker_is_accepted_with_a_longer_interval(self):
+        self.assertTrue(self.subscribe(serves(ASSIGNED), serves(ASSIGNED, records(0)), max_poll_interval=900).poll(WAIT))
 
     def test_an_old_broker_gets_a_release_timeout_and_no_request_that_it_refuses(self):
         orders = self.subscribe(serves(ASSIGNED), serves(ASSIGNED, records(0)))

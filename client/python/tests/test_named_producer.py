@@ -38,6 +38,14 @@ class NamedOutboxTest(unittest.TestCase):
         self.assertEqual(self.requests(), [(1, [0, 0]), (7, [0])])
         self.assertRaisesRegex(ValueError, "must increase", self.add, 7)
 
+    def test_records_without_a_key_go_where_the_java_sdk_puts_them(self):
+        for name, expected in ("relay", [78, 78, 79, 53, 68]), ("zähler", [10, 10, 11, 82, 0]):
+            self.outbox = NamedOutbox(name, 120.0, lambda: None)
+            self.outbox.on_described(described("orders", *[1] * 97), 0.0)
+            self.add(1, 999, 1000, 123_456_789, 2**46 - 1)
+
+            self.assertEqual([each for _, partitions in self.requests() for each in partitions], expected)
+
     def test_no_record_overtakes_one_whose_topic_is_being_looked_up(self):
         self.add(1, topic="returns")
         self.add(2)

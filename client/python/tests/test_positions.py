@@ -2,10 +2,11 @@
 
 import asyncio
 import threading
+import time
 import unittest
 
 from fakes import ScriptedConnection, death
-from lograft import Cluster, aio
+from lograft import Cluster, LograftError, aio
 from lograft._reading import Callbacks, Reading
 from lograft.v1 import log_service_pb2 as log
 from test_liveness import ASSIGNED, STARTED, WAIT, SubscribingTest, serves
@@ -13,6 +14,7 @@ from test_subscription import PARTITION, records
 
 ORDERS = ("orders", 0)
 AT_END = log.SubscribeResponse(at_end=True)
+REVOKED = log.SubscribeResponse(revoked=[PARTITION])
 
 
 def sought(offset):
@@ -22,6 +24,16 @@ def sought(offset):
 def answers_seeks(request):
     for target in request.seek.targets:
         yield from (sought(target.offset), records(target.offset))
+
+
+def fences(*responses):
+    def script(requests):
+        yield from (STARTED, ASSIGNED, records(0), *responses)
+        for request in requests:
+            if request.HasField("commit"):
+                yield log.SubscribeResponse(committed=[{**PARTITION, "failure": {"code": "ERROR_CODE_ILLEGAL_GENERATION"}}])
+
+    return script
 
 
 class PauseTest(unittest.TestCase):
@@ -64,6 +76,14 @@ class PauseTest(unittest.TestCase):
 
         self.assertEqual([each.offset for each in self.reading.take(9) + self.reading.take(9)], [8])
         self.assertFalse(self.reading.is_at_end)
+
+    def test_a_partition_that_is_taken_away_cancels_the_end(self):
+        for taken in REVOKED, log.SubscribeResponse(lost=[PARTITION]):
+            for response in ASSIGNED, AT_END, taken:
+                self.reading.on_response(response)
+            self.assertFalse(self.reading.is_at_end)
+            self.reading.on_response(AT_END)
+            self.assertTrue(self.reading.is_at_end)
 
 
 class PositionsTest(SubscribingTest):
@@ -110,8 +130,83 @@ class PositionsTest(SubscribingTest):
         self.assertEqual(self.committed()[-1], 2)
         self.assertEqual(len(list(self.subscribe(serves(STARTED, ASSIGNED, records(0)), idle_timeout=0.3))), 1)
 
+    def test_a_commit_after_an_empty_poll_needs_no_stream(self):
+        def dies(requests):
+            raise death()
+            yield
+
+        orders = self.subscribe(dies, serves(STARTED, ASSIGNED, records(0), AT_END), until_end=True)
+        self.assertRaises(ValueError, orders.commit)
+        while orders._stream or not self.connection.avoided:
+            orders.poll(0)
+        orders.commit()
+        while not orders.has_ended:
+            orders.poll(WAIT)
+            orders.commit()
+
+    def test_the_error_of_a_callbacks_own_call_reaches_the_application(self):
+        def fails(partitions):
+            raise LograftError("REQUEST_TIMED_OUT", "the callback's own")
+
+        for name in "on_assign", "on_revoke", "on_lost":
+            with self.subTest(name), self.assertRaisesRegex(LograftError, "callback's own"):
+                first = serves(STARTED, ASSIGNED, log.SubscribeResponse(lost=[PARTITION]), ASSIGNED, REVOKED)
+                self.subscribe(first, serves(STARTED, records(0)), **{name: fails}).poll(WAIT)
+
+    def test_a_fenced_commit_in_on_revoke_joins_again(self):
+        def on_revoke(partitions):
+            orders._reading.advance(ORDERS, 1)
+            orders.commit()
+
+        lost = []
+        orders = self.subscribe(fences(REVOKED), fences(), on_revoke=on_revoke, on_lost=lost.append)
+        while not lost:
+            orders.poll(0.01)
+
+        self.assertTrue(orders.poll(WAIT))
+        with self.assertLogs("lograft", "WARNING"):
+            orders.close()
+
+    def test_closing_after_the_stream_has_failed_calls_on_lost(self):
+        is_handling, revoked, lost = threading.Event(), [], []
+
+        def dies(requests):
+            yield from (STARTED, ASSIGNED, records(0))
+            is_handling.wait()
+            raise death()
+
+        orders = self.subscribe(dies, on_revoke=revoked.append, on_lost=lost.append)
+        orders.poll(WAIT)
+        with self.assertLogs("lograft", "WARNING") as logs:
+            is_handling.set()
+            while not logs.output:
+                time.sleep(0.005)
+        orders.close()
+
+        self.assertEqual((revoked, lost), ([], [[ORDERS]]))
+
 
 class AsyncPositionsTest(unittest.IsolatedAsyncioTestCase):
+    async def test_another_task_may_pause_resume_and_seek_while_the_loop_waits(self):
+        is_assigned = asyncio.Event()
+        connection = ScriptedConnection(serves(STARTED, ASSIGNED, on_request=answers_seeks))
+        async with aio.Cluster(Cluster(connection, 600.0)) as cluster:
+            orders = cluster.subscribe("orders", group="billing", on_assign=lambda _: is_assigned.set())
+            first = asyncio.ensure_future(anext(aiter(orders)))
+            await is_assigned.wait()
+            await asyncio.sleep(0.01)
+            for call in orders.pause, orders.resume, orders.commit, lambda: orders.seek(*ORDERS, 7):
+                await asyncio.wait_for(call(), WAIT)
+
+            self.assertEqual((await first).offset, 7)
+
+    async def test_a_commit_after_the_poll_of_a_closed_subscription_returns(self):
+        async with aio.Cluster(Cluster(ScriptedConnection(serves(STARTED, ASSIGNED)), 600.0)) as cluster:
+            orders = cluster.subscribe("orders", group="billing")
+            await orders.poll(0)
+        await orders.poll(0)
+        await orders.commit()
+
     async def test_a_callback_may_await_a_seek(self):
         async def on_assign(partitions):
             await orders.seek(*partitions[0], 7)
