@@ -14,7 +14,7 @@ import { Transactions } from "./transactions";
 import { Worker } from "./worker";
 
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}$/;
-// Nothing tells whether close() is awaited in the body of a loop, which then cannot end. So that wait has a limit.
+// close() is not recognised after a poll, or in a loop that gets its records through other code. So that wait has a limit.
 const LOOP_WAIT_MS = 10_000;
 
 export interface ConnectOptions {
@@ -166,8 +166,8 @@ export class Cluster {
   /**
    * Stops the subscriptions and workers, lets their running handlers finish, and then waits for the queued records.
    *
-   * Those handlers can publish until they end. Called from a queue's handler or from transform, it waits only for the
-   * queued records. Without a timeout, it waits for the current record of a loop for at most 10 seconds.
+   * Those handlers can publish until they end. Called from a queue's handler, from transform or from the body of a
+   * loop, it waits only for the queued records. Without a timeout, it waits for the current record of a loop for at most 10 seconds.
    *
    * @param options.timeoutMs after this time it waits for no handler, and the records that are not acknowledged fail.
    */
@@ -197,7 +197,7 @@ export class Cluster {
     this.#isPublishingClosed = true;
     const timeoutMs = deadline - performance.now();
     // Each record reports its own failure.
-    await Promise.allSettled([this.#publisher.close(timeoutMs), ...[...this.#producers].map((producer) => producer.close({ timeoutMs }))]);
+    await Promise.allSettled([this.#publisher.close(timeoutMs), ...[...this.#producers].map((producer) => producer.end(timeoutMs))]);
   }
 
   /** A subscription that is read by poll has no loop whose end would close it. */
@@ -206,6 +206,6 @@ export class Cluster {
   }
 
   async #flush(): Promise<void> {
-    await Promise.allSettled([this.#publisher, ...this.#producers].map((each) => each.flush()));
+    await Promise.allSettled([this.#publisher.flush(), ...[...this.#producers].map((producer) => producer.settled())]);
   }
 }

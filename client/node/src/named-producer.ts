@@ -38,6 +38,8 @@ export class NamedProducer {
   #sending?: Promise<void>;
   #link?: Link;
   #lastOutcome: Promise<unknown> = Promise.resolve();
+  /** The first failure of a record since the last flush. */
+  #unreported?: unknown;
   #wake = () => {};
   #isClosed = false;
 
@@ -58,21 +60,42 @@ export class NamedProducer {
   publish(message: SequencedMessage): Promise<SequencedPublished> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) throw new Error("the producer is closed");
-      const record = toWire(message);
-      const size = sizeToPublish(record);
-      const outcome = new Promise<SequencedPublished>((written, failed) => {
-        this.#outbox.add({ sequence: message.sequence, record, size, at: performance.now(), resolve: written, reject: failed });
+      const outcome = new Promise<SequencedPublished | undefined>((written, failed) => {
+        const record = toWire(message);
+        const queued = { sequence: message.sequence, record, size: sizeToPublish(record), at: performance.now(), resolve: written, reject: failed };
+        if (this.#outbox.add(queued)) {
+          this.#sending ??= this.#sendAll();
+          this.#wake();
+        } else {
+          reject(this.#outbox.refusal);
+          written(undefined);
+        }
       });
-      this.#lastOutcome = Promise.all([this.#lastOutcome, outcome.then(resolve, reject)]).then(() => {});
-      this.#sending ??= this.#sendAll();
-      this.#wake();
+      const fail = (error: unknown) => {
+        this.#unreported ??= error;
+        reject(error);
+      };
+      this.#lastOutcome = Promise.all([this.#lastOutcome, outcome.then((published) => published && resolve(published), fail)]).then(() => {});
     });
   }
 
-  /** Waits for the records that were published so far. Throws if the producer has failed. */
+  /**
+   * Waits for the records that were published so far, and throws the first failure since the last flush. It also throws
+   * if the producer has failed, and until the records that were refused with BUSY are resent.
+   */
   async flush(): Promise<void> {
+    await this.settled();
+    const failure = this.#unreported ?? this.#outbox.failure ?? this.#outbox.refusal;
+    this.#unreported = undefined;
+    if (failure) throw failure;
+  }
+
+  /**
+   * Waits for the records that were published so far, and leaves their failures to the application's next flush.
+   * @internal
+   */
+  async settled(): Promise<void> {
     await this.#lastOutcome;
-    if (this.#outbox.failure) throw this.#outbox.failure;
   }
 
   /**
@@ -81,11 +104,20 @@ export class NamedProducer {
    * @param options.timeoutMs the records that are not acknowledged after this time fail.
    */
   async close({ timeoutMs = Infinity }: { timeoutMs?: number } = {}): Promise<void> {
+    await this.end(timeoutMs);
+    await this.flush();
+  }
+
+  /**
+   * Closes, and leaves the failures to the application's next flush.
+   * @internal
+   */
+  async end(timeoutMs: number): Promise<void> {
     this.#isClosed = true;
     if (!(await within(timeoutMs, this.#lastOutcome))) this.#giveUp("OUTCOME_UNKNOWN", "the producer was closed");
     this.#wake();
     this.#onEnd();
-    await this.flush();
+    await this.settled();
   }
 
   async #sendAll(): Promise<void> {

@@ -8,7 +8,7 @@ import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
 import { runAsHandler } from "./handler-scope";
 import { after, FENCED, lastOfEach, MISSING, Reading } from "./reading";
 import { type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
-import { optionForNewBrokers, pollIntervalMs, type RebalanceCallback, type SubscribeOptions, startOf } from "./subscribe-options";
+import { optionForNewBrokers, POLL_INTERVAL_MS_MAX, pollIntervalMs, type RebalanceCallback, type SubscribeOptions, startOf } from "./subscribe-options";
 import { SubscribeStream } from "./subscribe-stream";
 import { TopicChanges } from "./topic-changes";
 import { transact } from "./transactions";
@@ -26,9 +26,16 @@ export class Reader {
   isInCallback = false;
   isStopped = false;
   hasLeft = false;
+  hasBeenAssigned = false;
+  /** How long the application took for its last records if that was a single one, and otherwise 0. */
+  singleRecordMs = 0;
   readonly #retries: Retries;
   readonly #changes = new TopicChanges();
   readonly #progressMs: number;
+  /** A callback that only passes on one of these has not failed itself. */
+  readonly #commitFailures = new WeakSet<LograftError>();
+  #hasCallbackFailed = false;
+  #pollIntervalMs: number;
   #positions: readonly Position[];
   #stream?: SubscribeStream;
   /** The ends of the records that the application has taken, and not yet handled. */
@@ -46,7 +53,8 @@ export class Reader {
   ) {
     this.#positions = options.positions ?? [];
     this.#retries = new Retries(connection.warn);
-    this.#progressMs = Math.min(PROGRESS_MS_MAX, pollIntervalMs(options) / 10);
+    this.#pollIntervalMs = pollIntervalMs(options);
+    this.#progressMs = Math.min(PROGRESS_MS_MAX, this.#pollIntervalMs / 10);
   }
 
   get isAtEnd(): boolean {
@@ -78,18 +86,29 @@ export class Reader {
         if (stream.reading.isBrokerOld === undefined && !this.#accepts(stream, response)) return [];
         await this.#onResponse(stream.reading, response);
       }
-      this.showProgress(now);
       // A callback may have stopped the subscription.
       if (this.isStopped) return [];
-      const records = stream.reading.take(count, now);
-      this.#current = records.map(after);
+      const records = this.#takeFrom(stream, count, now);
       if (records.length === 0 && !this.isAtEnd) await stream.call.changed(Math.max(0, Math.min(WAIT_MS, deadline - now)));
       return records;
     } catch (error) {
+      if (this.#hasCallbackFailed) throw error;
       // A commit in a callback is fenced if the partitions were released too late.
       await this.#recover(known(error), FENCED);
       return [];
     }
+  }
+
+  /** The next records if nothing has to happen before them, and otherwise none. That saves a fast loop several promises. */
+  takeBuffered(count: number, now: number): LogRecord[] {
+    return now < this.#turnDue && this.#stream?.isQuiet ? this.#takeFrom(this.#stream, count, now) : [];
+  }
+
+  #takeFrom({ reading }: SubscribeStream, count: number, now: number): LogRecord[] {
+    this.showProgress(now);
+    const records = reading.take(count, now);
+    this.#current = records.map(after);
+    return records;
   }
 
   showProgress(now: number): void {
@@ -105,7 +124,12 @@ export class Reader {
 
   async commit(): Promise<void> {
     this.markHandled();
-    await this.#stream?.commit();
+    try {
+      await this.#stream?.commit();
+    } catch (error) {
+      this.#commitFailures.add(known(error));
+      throw error;
+    }
   }
 
   /** The current records of these partitions no longer count as handled, because the application may seek back to them. */
@@ -181,21 +205,22 @@ export class Reader {
     const { group, bufferBytes } = this.options;
     const { warn } = this.connection;
     const credit = bufferBytes === undefined ? new GrowingCredit() : undefined;
-    const stream = new SubscribeStream(this.connection.open(), (send) => new Reading(send, Boolean(group), warn, credit, this.assignment));
+    const hasGroup = Boolean(group);
+    const stream = new SubscribeStream(this.connection, { hasGroup }, (send) => new Reading(send, hasGroup, warn, credit, this.assignment));
     this.#stream = stream;
     stream.call.onFailure = ({ message }) => {
       if (this.hasUnhandled) warn(`the subscription's stream has ended while the application is handling records: ${message}`);
     };
     if (!group) await this.#updatePositions(stream.link);
-    const start = {
+    stream.start({
       ...startOf(this.options),
+      maxPollIntervalMs: group ? this.#pollIntervalMs : 0,
       ...(this.#isBrokerOld && this.#needsReleaseTimeout && { releaseTimeoutMs: OLD_RELEASE_TIMEOUT_MS }),
       topics: this.topics,
       positions: [...this.#positions],
       topicIds: this.#changes.firstIds(),
       transactional: this.isTransactional,
-    };
-    stream.call.send({ start });
+    });
     return stream;
   }
 
@@ -231,6 +256,7 @@ export class Reader {
     // The first response comes before the broker has joined the group, so it does not show that reading works.
     if (!response.started) this.#retries.succeeded();
     const added = reading.onResponse(response);
+    this.hasBeenAssigned ||= added.length > 0;
     if (start === "latest" && assigned.length > 0) {
       // Without a commit, the next stream would begin at a later end of the log.
       for (const position of assigned) if (position.offset >= 0) reading.advance(position);
@@ -252,6 +278,9 @@ export class Reader {
     this.isInCallback = true;
     try {
       await runAsHandler(() => callback(partitions.map(({ topic, partition }) => ({ topic, partition }))));
+    } catch (error) {
+      this.#hasCallbackFailed = !this.#commitFailures.has(error as LograftError);
+      throw error;
     } finally {
       this.isInCallback = false;
     }
@@ -277,7 +306,18 @@ export class Reader {
       this.#positions = lastOfEach([...this.#positions, ...stream.reading.positions.values()]);
     }
     if (!this.#retries.allows(error) && !alsoRetried.includes(error.code)) throw error;
+    this.#extendPollInterval();
     await this.#retries.pause("reading", error);
+  }
+
+  /** No smaller batch helps a single record that outlasts the interval, so it would be delivered again for ever. */
+  #extendPollInterval(): void {
+    const tookMs = Math.ceil(this.singleRecordMs);
+    this.singleRecordMs = 0;
+    if (this.options.maxPollIntervalMs !== undefined || this.#isBrokerOld || tookMs <= this.#pollIntervalMs) return;
+    this.#pollIntervalMs = Math.min(2 * tookMs, POLL_INTERVAL_MS_MAX);
+    const cure = "set maxPollIntervalMs to choose it yourself";
+    this.connection.warn(`one record took ${tookMs} ms, so the member joins again with a poll interval of ${this.#pollIntervalMs} ms; ${cure}`);
   }
 }
 

@@ -57,7 +57,7 @@ export class Reading {
   }
 
   /** Returns the partitions that are new to the application. The caller passes on revoked and lost ones after its callbacks. */
-  onResponse({ records, creditUsed, membership, assigned, committed, warning, sought, atEnd }: Response): TopicPartition[] {
+  onResponse({ records, creditUsed, membership, assigned, revoked, lost, committed, warning, sought, atEnd }: Response): TopicPartition[] {
     if (records.length > 0) {
       const current = this.#seeking.size === 0 ? records : records.filter((record) => !this.#seeking.has(nameOf(record)));
       // Older brokers do not say how much credit a response took. Too much credit only makes the buffer larger.
@@ -68,6 +68,8 @@ export class Reading {
     this.onCommitted(committed);
     if (warning) this.warn(warning);
     for (const result of sought) this.#onSought(result);
+    // The dropped records of these partitions still have to be handled, perhaps by this member.
+    if (revoked.length > 0 || lost.length > 0) this.#isEndReported = false;
     this.#isEndReported ||= atEnd;
     return added;
   }

@@ -1,14 +1,14 @@
-// Runs a stream on a thread of its own, which goes on sending heartbeats while a handler blocks the main thread.
+// Runs streams on one shared thread, which goes on sending heartbeats while a handler blocks the main thread.
 
 import { EventEmitter } from "node:events";
 import { join } from "node:path";
-import { Worker as Thread } from "node:worker_threads";
+import { MessageChannel, type MessagePort, Worker as Thread } from "node:worker_threads";
 import { Metadata, type MethodDefinition, status } from "@grpc/grpc-js";
 import type { Security } from "./security";
 
 export const DETAILS = "grpc-status-details-bin";
 
-/** What the thread starts with. */
+/** What the thread needs to open a call. */
 export interface Destination {
   address: string;
   security: Security | undefined;
@@ -19,21 +19,47 @@ export interface Destination {
   path: string;
 }
 
+/** Each call has a port of its own. "exit" follows the end of the last call. */
+export type Order = { destination: Destination; port: MessagePort } | "exit";
 export type ToThread = Uint8Array | "end" | "cancel" | "seen";
 export type FromThread = Uint8Array | { code: status; details: string; rich?: Uint8Array };
+
+/** The thread takes much memory, so it runs only while it has calls. */
+let shared: { thread: Thread; calls: Set<EventEmitter> } | undefined;
+
+function startThread(): NonNullable<typeof shared> {
+  // The application's options, such as --inspect or --import, are not meant for this thread.
+  const started = { thread: new Thread(join(__dirname, "relay-thread.js"), { execArgv: [] }), calls: new Set<EventEmitter>() };
+  started.thread.on("error", (error) => {
+    if (shared === started) shared = undefined;
+    for (const call of started.calls) call.emit("error", threadFailure(error));
+  });
+  return started;
+}
+
+export function threadFailure(error: unknown): { code: status; details: string } {
+  return { code: status.INTERNAL, details: `the stream's thread failed: ${String(error)}` };
+}
 
 /** Stands in for a call of gRPC. The method is Subscribe or Work, whose heartbeats the thread knows. */
 export class RelayedCall<Request, Response> extends EventEmitter {
   writableEnded = false;
-  readonly #thread: Thread;
+  readonly #port: MessagePort;
   readonly #serialize: (request: Request) => Buffer;
 
   constructor(destination: Destination, method: Pick<MethodDefinition<Request, Response>, "requestSerialize" | "responseDeserialize">) {
     super();
     this.#serialize = method.requestSerialize;
-    // The application's options, such as --inspect or --import, are not meant for this thread.
-    this.#thread = new Thread(join(__dirname, "relay-thread.js"), { workerData: destination, execArgv: [] });
-    this.#thread.on("message", (message: FromThread) => {
+    const { thread, calls } = (shared ??= startThread());
+    const { port1, port2 } = new MessageChannel();
+    this.#port = port1;
+    thread.postMessage({ destination, port: port2 } satisfies Order, [port2]);
+    calls.add(this);
+    this.#port.on("message", (message: FromThread) => {
+      if (!(message instanceof Uint8Array) && calls.delete(this) && calls.size === 0) {
+        if (shared?.thread === thread) shared = undefined;
+        thread.postMessage("exit" satisfies Order);
+      }
       if (message instanceof Uint8Array) {
         this.emit("data", method.responseDeserialize(bufferOf(message)));
       } else if (message.code === status.OK) {
@@ -46,7 +72,6 @@ export class RelayedCall<Request, Response> extends EventEmitter {
         this.emit("error", { ...message, metadata });
       }
     });
-    this.#thread.on("error", (error) => this.emit("error", { code: status.INTERNAL, details: `the stream's thread failed: ${String(error)}` }));
   }
 
   write(request: Request): void {
@@ -64,7 +89,7 @@ export class RelayedCall<Request, Response> extends EventEmitter {
   }
 
   #post(message: ToThread): void {
-    this.#thread.postMessage(message);
+    this.#port.postMessage(message);
   }
 }
 

@@ -36,6 +36,9 @@ export class SequencedOutbox {
   /** The records to send are the reverse of `#next`, and then `#later`. Shifting one long array would copy it each time. */
   #next: Sequenced[] = [];
   #later: Sequenced[] = [];
+  /** The sequences that were refused with BUSY and not yet resent, in ascending order. No higher one may overtake them. */
+  #refused = new Set<number>();
+  #highestRefused = 0;
   #lastSequence = 0;
   #bytes = 0;
 
@@ -49,19 +52,38 @@ export class SequencedOutbox {
     return this.#inFlight[0] ?? this.#next.at(-1) ?? this.#later[0];
   }
 
-  add(queued: Sequenced): void {
+  /** Is set until the refused records are resent. */
+  get refusal(): LograftError | undefined {
+    const [lowest] = this.#refused;
+    if (lowest === undefined) return undefined;
+    const cure = `wait for the earlier records, or raise publishBufferBytes, and resend from sequence ${lowest}`;
+    return new LograftError("BUSY", `a record did not fit into the buffer of ${this.bufferBytes} bytes; ${cure}`);
+  }
+
+  /** Returns false if the record is refused for now. See {@link refusal}. */
+  add(queued: Sequenced): boolean {
     const { sequence, size } = queued;
     if (this.failure) throw this.failure;
     if (!Number.isInteger(sequence) || sequence <= this.#lastSequence || sequence > SEQUENCE_MAX) {
       throw new RangeError(`sequence ${sequence} is not a whole number from ${this.#lastSequence + 1} to 2^46 - 1; sequences must increase`);
     }
-    if (this.#bytes >= this.bufferBytes) {
-      const cure = "await flush(), or raise publishBufferBytes, and continue with this sequence";
-      throw new LograftError("BUSY", `the ${this.count} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
+    const [lowestRefused = Infinity] = this.#refused;
+    if (this.#bytes >= this.bufferBytes || sequence > lowestRefused) {
+      this.#refuse(sequence);
+      return false;
     }
+    this.#refused.delete(sequence);
     this.#lastSequence = sequence;
     this.#bytes += size + RECORD_OVERHEAD_BYTES;
     this.#later.push(queued);
+    return true;
+  }
+
+  #refuse(sequence: number): void {
+    if (this.#refused.has(sequence)) return;
+    this.#refused.add(sequence);
+    if (sequence > this.#highestRefused) this.#highestRefused = sequence;
+    else this.#refused = new Set([...this.#refused].sort((a, b) => a - b));
   }
 
   /** The next record to send, which then counts as in flight. */

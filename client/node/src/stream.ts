@@ -49,6 +49,11 @@ export class QueuedStream<Request, Response> {
     return this.#error;
   }
 
+  /** True if the stream is open, and no response waits. */
+  get isQuiet(): boolean {
+    return this.#responses.length === 0 && !this.#error && !this.#isOver;
+  }
+
   send(request: Request): void {
     if (!this.#error && !this.#isOver && !this.#call.writableEnded) this.#call.write(request);
   }
@@ -61,7 +66,7 @@ export class QueuedStream<Request, Response> {
 
   /** Waits until something happens on the stream, {@link wake} is called, or the time is over. For one caller at a time. */
   async changed(timeoutMs: number): Promise<void> {
-    if (this.#responses.length > 0 || this.#error || this.#isOver) return;
+    if (!this.isQuiet) return;
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       this.#wake = resolve;

@@ -6,7 +6,7 @@ import type { Position, TopicPartition } from "./records";
 import { checkedMs, DEFAULT_TIMEOUTS } from "./timeouts";
 
 const RESETS = { earliest: "OFFSET_RESET_EARLIEST", latest: "OFFSET_RESET_LATEST", error: "OFFSET_RESET_ERROR" } as const;
-const POLL_INTERVAL_MS_MAX = 86_400_000;
+export const POLL_INTERVAL_MS_MAX = 86_400_000;
 
 /** Runs between records. A promise that it returns is awaited. */
 export type RebalanceCallback = (partitions: TopicPartition[]) => unknown;
@@ -28,7 +28,10 @@ export interface SubscribeOptions {
   idleTimeoutMs?: number;
   /** How much the broker may send ahead. By default that grows with the link, from 1 MiB to 16 MiB. */
   bufferBytes?: number;
-  /** With a group, how long you may take for a record or a batch before the partitions go to other members. Default: 300,000. */
+  /**
+   * With a group, how long you may take for a record or a batch before the partitions go to other members. The default is
+   * 300,000, and grows if a single record takes longer.
+   */
   maxPollIntervalMs?: number;
   /** How long a rebalance waits for the record that you are handling. Default: `maxPollIntervalMs`. At most 60,000 if you set it. */
   releaseTimeoutMs?: number;
@@ -68,7 +71,6 @@ export function startOf(options: SubscribeOptions): Start {
     untilEnd,
     isolation: uncommitted ? "ISOLATION_LEVEL_UNCOMMITTED" : "ISOLATION_LEVEL_COMMITTED",
     creditBytes: bufferBytes ?? INITIAL_BYTES,
-    maxPollIntervalMs: group ? pollIntervalMs(options) : 0,
     releaseTimeoutMs: group ? (releaseTimeoutMs ?? 0) : 0,
     warnings: true,
     reportStart: true,
@@ -76,9 +78,11 @@ export function startOf(options: SubscribeOptions): Start {
 }
 
 /** Names an option in use that brokers up to version 0.6.0 would ignore. */
-export function optionForNewBrokers({ start, untilEnd, maxPollIntervalMs }: SubscribeOptions, sessionTimeoutMs: number): string | undefined {
+export function optionForNewBrokers(options: SubscribeOptions, sessionTimeoutMs: number): string | undefined {
+  const { group, start, untilEnd } = options;
   if (start instanceof Date) return "a Date as start";
   if (untilEnd) return "untilEnd";
-  if (maxPollIntervalMs !== undefined) return "maxPollIntervalMs";
-  return sessionTimeoutMs === DEFAULT_TIMEOUTS.sessionTimeoutMs ? undefined : "sessionTimeoutMs";
+  // Those brokers have no limit, which serves a program that asks for more time.
+  if (pollIntervalMs(options) < DEFAULT_TIMEOUTS.maxPollIntervalMs) return "a maxPollIntervalMs below the default";
+  return !group || sessionTimeoutMs === DEFAULT_TIMEOUTS.sessionTimeoutMs ? undefined : "sessionTimeoutMs";
 }

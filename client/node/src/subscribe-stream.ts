@@ -1,7 +1,8 @@
-import { type Link, logService } from "./connection";
+import { type Connection, type Link, logService } from "./connection";
 import { LograftError } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
+import { heartbeatIntervalMs, subscribeHeartbeat } from "./heartbeats";
 import type { Reading } from "./reading";
 import type { QueuedStream } from "./stream";
 
@@ -11,17 +12,34 @@ const CLOSE_TIMEOUT_MS = 10_000;
 
 /** One Subscribe call, and the waits for its answers. It owns its link. */
 export class SubscribeStream {
+  readonly link: Link;
   readonly call: QueuedStream<SubscribeRequest, Response>;
   readonly reading: Reading;
   /** Responses that came while a commit was awaited. */
   readonly #deferred: Response[] = [];
+  #heartbeats?: NodeJS.Timeout;
 
   constructor(
-    readonly link: Link,
+    private readonly connection: Connection,
+    private readonly options: { hasGroup: boolean },
     readingOf: (send: (request: SubscribeRequest) => void) => Reading,
   ) {
-    this.call = link.streamWithHeartbeats(logService.Subscribe);
+    this.link = connection.open();
+    this.call = options.hasGroup ? this.link.streamWithHeartbeats(logService.Subscribe) : this.link.stream(logService.Subscribe);
     this.reading = readingOf((request) => this.call.send(request));
+  }
+
+  /** Sends the first request. Without a group, heartbeats only keep a proxy from ending the stream, so a timer is enough. */
+  start(start: SubscribeRequest["start"]): void {
+    this.call.send({ start });
+    if (this.options.hasGroup) return;
+    const beat = () => this.call.send(subscribeHeartbeat({ isBrokerNew: this.reading.isBrokerOld === false }));
+    this.#heartbeats = setInterval(beat, heartbeatIntervalMs(this.connection.sessionTimeoutMs)).unref();
+  }
+
+  /** True if the stream is open, and no response waits. */
+  get isQuiet(): boolean {
+    return this.#deferred.length === 0 && this.call.isQuiet;
   }
 
   /** The next response that is there. Throws if the stream has ended. */
@@ -64,6 +82,7 @@ export class SubscribeStream {
   }
 
   close(): void {
+    clearInterval(this.#heartbeats);
     this.call.onFailure = undefined;
     this.link.close();
   }

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Seek } from "./assignment";
 import { nextBatchSize, TransactionBuilder } from "./batch-sizes";
 import type { Connection } from "./connection";
-import { runAsHandler } from "./handler-scope";
+import { LoopScope, runAsHandler } from "./handler-scope";
 import { Reader } from "./reader";
 import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
 import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
@@ -28,6 +28,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
   use?: Use;
   readonly #reader: Reader;
   readonly #options: SubscribeOptions;
+  readonly #scope = new LoopScope();
   readonly #ended: Promise<void>;
   #onEnd = () => {};
   #leaving?: Promise<void>;
@@ -50,12 +51,12 @@ export class Subscription implements AsyncIterable<LogRecord> {
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<LogRecord, void> {
-    return this.#loop(1, (records) => records[0]);
+    return this.#scope.attach(this.#loop(1, (records) => records[0]));
   }
 
   /** Iterates over arrays of records. An array counts as handled when you ask for the next one. */
   batches(maxRecords = 500): AsyncGenerator<LogRecord[], void> {
-    return this.#loop(maxRecords, (records) => records);
+    return this.#scope.attach(this.#loop(maxRecords, (records) => records));
   }
 
   /**
@@ -132,24 +133,24 @@ export class Subscription implements AsyncIterable<LogRecord> {
   }
 
   /** Continues at the oldest record, by default in all assigned partitions. */
-  seekToBeginning(partitions: readonly TopicPartition[] = this.assignment()): void {
+  seekToBeginning(partitions: readonly TopicPartition[] = this.#allPartitions()): void {
     this.#seek(partitions, { end: "OFFSET_RESET_EARLIEST" });
   }
 
   /** Continues after the newest record, by default in all assigned partitions. */
-  seekToEnd(partitions: readonly TopicPartition[] = this.assignment()): void {
+  seekToEnd(partitions: readonly TopicPartition[] = this.#allPartitions()): void {
     this.#seek(partitions, { end: "OFFSET_RESET_LATEST" });
   }
 
   /** Continues at the first record at or after a time, or at the end if there is none. A number is milliseconds since 1970. */
-  seekToTime(time: Date | number, partitions: readonly TopicPartition[] = this.assignment()): void {
+  seekToTime(time: Date | number, partitions: readonly TopicPartition[] = this.#allPartitions()): void {
     const timestampMs = Math.floor(Number(time));
     if (!Number.isSafeInteger(timestampMs) || timestampMs < 0) throw new RangeError(`${time} is no time since 1970`);
     this.#seek(partitions, { timestampMs });
   }
 
   /** Delivers no records of these partitions, by default of all, until they are resumed or the group assigns them again. */
-  pause(partitions: readonly TopicPartition[] = this.assignment()): void {
+  pause(partitions: readonly TopicPartition[] = this.#allPartitions()): void {
     this.#reader.pause(partitions);
   }
 
@@ -190,11 +191,14 @@ export class Subscription implements AsyncIterable<LogRecord> {
   async *#loop<Item>(maxRecords: number, itemOf: (records: LogRecord[]) => Item): AsyncGenerator<Item, void> {
     this.#begin("loop", maxRecords);
     try {
-      for (let records = await this.#next(maxRecords); records.length > 0; records = await this.#next(maxRecords)) {
+      for (;;) {
+        const records = this.#nextBuffered(maxRecords) ?? (await this.#next(maxRecords));
+        if (records.length === 0) return;
         yield itemOf(records);
         this.#reader.markHandled();
       }
     } finally {
+      this.#scope.end();
       await this.#leave();
     }
   }
@@ -207,6 +211,15 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   get #isOver(): boolean {
     return this.#reader.isStopped || this.#options.signal?.aborted === true;
+  }
+
+  #nextBuffered(maxRecords: number): LogRecord[] | undefined {
+    if (this.#isOver) return undefined;
+    const now = performance.now();
+    this.#adjustBatchSize(now);
+    const records = this.#reader.takeBuffered(Math.min(maxRecords, this.#batchSize), now);
+    this.#taken = { count: records.length, at: now };
+    return records.length > 0 ? records : undefined;
   }
 
   /** Returns no records at the deadline, or if the subscription is over. */
@@ -231,7 +244,9 @@ export class Subscription implements AsyncIterable<LogRecord> {
   /** A batch that outlasts the poll interval is delivered again, and at the same size it would never be committed. */
   #adjustBatchSize(now: number): void {
     const { count, at } = this.#taken;
-    if (count > 0) this.#batchSize = nextBatchSize(this.#batchSize, count, now - at, this.#batchMs);
+    if (count === 0) return;
+    this.#batchSize = nextBatchSize(this.#batchSize, count, now - at, this.#batchMs);
+    this.#reader.singleRecordMs = count === 1 ? now - at : 0;
     this.#taken.count = 0;
   }
 
@@ -249,6 +264,12 @@ export class Subscription implements AsyncIterable<LogRecord> {
     this.#adjustBatchSize(performance.now());
     await reader.transact({ ...request, ...builder.finish() });
     reader.dropCurrent();
+  }
+
+  /** A member whose partitions were taken away has none to seek or pause, which is no error. */
+  #allPartitions(): TopicPartition[] {
+    if (!this.#reader.hasBeenAssigned) throw new Error("the subscription has no partitions yet; seek or pause in the option onAssign");
+    return this.assignment();
   }
 
   #seek(partitions: readonly TopicPartition[], target: Omit<Seek, keyof TopicPartition>): void {

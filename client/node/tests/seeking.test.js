@@ -2,6 +2,7 @@
 
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
+const { LograftError } = require("../dist/errors");
 const { Reading } = require("../dist/reading");
 const { Subscription } = require("../dist/subscription");
 const { response, scriptedConnection } = require("./fakes");
@@ -121,4 +122,47 @@ test("the records of a poll count as handled at the next poll, but not at close"
   await orders.close();
 
   assert.deepEqual([commits(connection.links[0]), await orders.poll(0), orders.hasEnded], [[2], [], true]);
+});
+
+test("the failure of a callback's own call reaches the application", async () => {
+  const failure = new LograftError("REQUEST_TIMED_OUT", "a record was not acknowledged");
+  for (const [callback, event] of [["onAssign", {}], ["onRevoke", { revoked: [PARTITION] }], ["onLost", { lost: [PARTITION] }]]) {
+    const connection = scriptedConnection(serves(response(event)), serves(records(0)));
+    let calls = 0;
+    const orders = subscribe(connection, { group: "billing", [callback]: () => calls++ === 0 && Promise.reject(failure) });
+
+    await assert.rejects(orders.poll(5_000).finally(() => orders.close()), (error) => error === failure);
+  }
+});
+
+test("a member joins again if the stream fails during a callback's commit", async () => {
+  const diesAtTheCommit = (request, broker) => (request.commit ? broker.die() : serves(records(0, 1))(request, broker));
+  const connection = scriptedConnection(diesAtTheCommit, serves(records(7)));
+  const orders = subscribe(connection, { group: "billing", onRevoke: () => orders.commit() });
+  await orders.poll(5_000, 1);
+  connection.links[0].broker.answer(response({ revoked: [PARTITION] }));
+
+  assert.equal((await orders.poll(5_000))[0].offset, 7);
+  await orders.close();
+});
+
+test("lost and revoked partitions cancel the end, until it is reported again", () => {
+  for (const event of [{ lost: [PARTITION] }, { revoked: [PARTITION] }]) {
+    const { reading } = assigned();
+    const ends = [{ atEnd: true }, event, { atEnd: true }].map((each) => (reading.onResponse(response(each)), reading.isAtEnd));
+
+    assert.deepEqual(ends, [true, false, true]);
+  }
+});
+
+test("seeks and pauses of all partitions are refused before reading has begun", async () => {
+  const orders = subscribe(scriptedConnection(serves(records(0))), {});
+  const calls = [() => orders.seekToBeginning(), () => orders.seekToEnd(), () => orders.seekToTime(5), () => orders.pause()];
+  for (const call of calls) assert.throws(call, /onAssign/);
+
+  const polled = orders.poll(5_000);
+  for (const call of calls) assert.throws(call, /onAssign/);
+  await polled;
+  orders.pause();
+  await orders.close();
 });

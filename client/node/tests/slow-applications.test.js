@@ -3,7 +3,7 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
 const { Server, ServerCredentials } = require("@grpc/grpc-js");
-const { Connection, logService } = require("../dist/connection");
+const { Connection, logService, metadataService } = require("../dist/connection");
 const { Subscription } = require("../dist/subscription");
 const { response, scriptedConnection, until } = require("./fakes");
 
@@ -13,18 +13,63 @@ const backlog = (count, started = true) => (request, broker) => {
 };
 const member = (connection, options) => new Subscription(connection, ["orders"], { group: "billing", ...options }, () => {});
 
+/** A gRPC server that answers the start of each stream with a record. */
+async function served(context, started) {
+  const server = new Server();
+  context.after(() => server.forceShutdown());
+  const [headers, requests] = [[], []];
+  const Subscribe = (call) => {
+    headers.push(...call.metadata.get("lograft-heartbeats"));
+    call.on("data", (request) => (request.start ? call.write({ started, records: [{ topic: "orders" }] }) : requests.push(request)));
+  };
+  const DescribeTopics = (_, answer) => answer(null, {});
+  server.addService({ Subscribe: logService.Subscribe, DescribeTopics: metadataService.DescribeTopics }, { Subscribe, DescribeTopics });
+  const port = await new Promise((resolve) => server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)));
+  return { headers, requests, connection: new Connection([`127.0.0.1:${port}`], () => undefined, "test", () => {}, false, 120) };
+}
+
+function startedThreads(context) {
+  const threads = [];
+  const note = (thread) => threads.push(thread);
+  process.on("worker", note);
+  context.after(() => process.off("worker", note));
+  return threads;
+}
+
+test("streams share one thread, which ends with the last of them", async (context) => {
+  const { connection, requests } = await served(context, true);
+  const threads = startedThreads(context);
+  const links = [connection.open(), connection.open()];
+  context.after(() => links.map((link) => link.close()));
+  const streams = links.map((link) => link.streamWithHeartbeats(logService.Subscribe));
+  for (const stream of streams) stream.send({ start: { topics: ["orders"] } });
+  for (const stream of streams) await until(() => stream.poll());
+
+  links[0].close();
+  await until(() => streams[0].failure);
+  streams[1].send({ creditBytes: 7 });
+  await until(() => requests.some(({ creditBytes }) => creditBytes === 7));
+  links[1].close();
+
+  assert.equal(threads.length, 1);
+  await until(() => threads[0].threadId === -1);
+});
+
 for (const [started, heartbeat] of [[true, undefined], [false, "1"]]) {
+  test(`without a group, heartbeats need no thread and are not promised, with ${started ? "a new" : "an old"} broker`, async (context) => {
+    const { connection, headers, requests } = await served(context, started);
+    const threads = startedThreads(context);
+    for await (const _ of new Subscription(connection, ["orders"], {}, () => {})) {
+      await until(() => requests.length >= 5);
+      break;
+    }
+
+    assert.deepEqual([threads.length, headers, requests.at(-1).creditBytes?.toString()], [0, [], heartbeat]);
+  });
+
   test(`heartbeats continue while a handler blocks the event loop, with ${started ? "a new" : "an old"} broker`, async (context) => {
-    const server = new Server();
-    context.after(() => server.forceShutdown());
-    const [headers, requests] = [[], []];
-    const Subscribe = (call) => {
-      headers.push(...call.metadata.get("lograft-heartbeats"));
-      call.on("data", (request) => (request.start ? call.write({ started, records: [{ topic: "orders" }] }) : requests.push(request)));
-    };
-    server.addService({ Subscribe: logService.Subscribe }, { Subscribe });
-    const port = await new Promise((resolve) => server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)));
-    const link = new Connection([`127.0.0.1:${port}`], () => undefined, "test", () => {}, false, 120).open();
+    const { connection, headers, requests } = await served(context, started);
+    const link = connection.open();
     context.after(() => link.close());
     const stream = link.streamWithHeartbeats(logService.Subscribe);
     stream.send({ start: { topics: ["orders"] } });
@@ -57,6 +102,32 @@ test("an old broker never ignores an option", async () => {
   for (const options of [{ untilEnd: true }, { start: new Date(5) }, { maxPollIntervalMs: 5_000 }]) {
     await assert.rejects(member(scriptedConnection(backlog(1, false)), options).batches().next(), { code: "UNSUPPORTED_VERSION" });
   }
+});
+
+test("an old broker, which has no limit, satisfies a long poll interval", async () => {
+  for (const maxPollIntervalMs of [300_000, 900_000]) {
+    for await (const _ of member(scriptedConnection(backlog(1, false), backlog(1, false)), { maxPollIntervalMs })) break;
+  }
+});
+
+test("the default poll interval grows after a single record that outlasted it", async (context) => {
+  let now = 0;
+  context.mock.method(performance, "now", () => now);
+  async function rejoined(count, elapsedMs, options) {
+    const connection = scriptedConnection(backlog(count), backlog(count));
+    for await (const _ of member(connection, options).batches()) {
+      if (connection.links[1].requests.length > 0) break;
+      now += elapsedMs;
+      connection.links[0].broker.die();
+    }
+    return [connection.links[1].requests[0].start.maxPollIntervalMs, /poll interval/.test(connection.warnings.join())];
+  }
+
+  assert.deepEqual(await rejoined(1, 400_000), [800_000, true]);
+  assert.deepEqual(await rejoined(1, 50_000_000), [86_400_000, true]);
+  assert.deepEqual(await rejoined(1, 200_000), [300_000, false]);
+  assert.deepEqual(await rejoined(2, 400_000), [300_000, false]);
+  assert.deepEqual(await rejoined(1, 400_000, { maxPollIntervalMs: 300_000 }), [300_000, false]);
 });
 
 test("the end of a stream is logged while the handler hangs, and the buffered records are dropped", async () => {
