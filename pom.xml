@@ -375,7 +375,12 @@
             <version>3.11.0</version>
             <configuration>
               <java>
-                <includes><include>src/main/java/**/*.java</include><include>src/test/java/**/*.java</include></includes>
+                <includes>
+                  <include>src/main/java/**/*.java</include>
+                  <include>src/test/java/**/*.java</include>
+                  <!-- The shop is no module, so the root checks it. -->
+                  <include>examples/shop/src/main/java/**/*.java</include>
+                </includes>
                 <palantirJavaFormat><version>${palantir.version}</version><formatJavadoc>false</formatJavadoc></palantirJavaFormat>
                 <removeUnusedImports/>
                 <importOrder/>
@@ -398,6 +403,7 @@
               <sourceDirectories>
                 <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
                 <sourceDirectory>${project.build.testSourceDirectory}</sourceDirectory>
+                <sourceDirectory>${project.basedir}/examples/shop/src/main/java</sourceDirectory>
               </sourceDirectories>
             </configuration>
             <executions>

@@ -15,5 +15,8 @@
  *       {@code secure}; and {@code security.mode} beyond loopback.
  *   <li>{@code DefaultValuesTest}, in {@code io.lograft.it.kubernetes}: the chart's values for ports and settings.
  * </ul>
+ *
+ * <p>{@code ShopTest} and {@code ShopComposeTest} type the README of {@code examples/shop}. They use free ports, because
+ * their ledger connects to the brokers and the database.
  */
 package io.lograft.it.shipped;
