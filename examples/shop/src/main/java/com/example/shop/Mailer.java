@@ -24,15 +24,21 @@ final class Mailer {
         }
     }
 
-    /** Handles one attempt. A return acknowledges the invoice, and an exception retries it after a pause. */
-    private static void handle(Delivery delivery) throws IOException {
+    /** Handles one attempt. A return acknowledges the invoice, unless the handler has rejected or retried it. */
+    private static void handle(Delivery delivery) {
         Invoice invoice = Invoice.parse(delivery.record().valueText());
-        if (invoice.customer().contains("@")) {
-            send(invoice, delivery.attempt());
-        } else {
+        if (!invoice.customer().contains("@")) {
             // Another attempt cannot help, so the invoice goes to the dead-letter topic at once.
             delivery.reject(invoice.customer() + " is not a mail address");
             LOG.info("rejected invoice {}, because {} is not a mail address", invoice.orderId(), invoice.customer());
+            return;
+        }
+        try {
+            send(invoice, delivery.attempt());
+        } catch (IOException e) {
+            // The queue delivers it again after a pause, and makes it a dead letter after ten attempts.
+            delivery.retry(e.getMessage());
+            LOG.info("postponed invoice {}, because {}", invoice.orderId(), e.getMessage());
         }
     }
 
