@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Mailer {
     private static final Logger LOG = LoggerFactory.getLogger(Mailer.class);
-    private static final int THREADS = 4;
+    private static final int THREADS = 8;
+    private static final long SEND_MS = 100;
 
     private Mailer() {}
 
@@ -25,7 +26,7 @@ final class Mailer {
     }
 
     /** Handles one attempt. A return acknowledges the invoice, unless the handler has rejected or retried it. */
-    private static void handle(Delivery delivery) {
+    private static void handle(Delivery delivery) throws InterruptedException {
         Invoice invoice = Invoice.parse(delivery.record().valueText());
         if (!invoice.customer().contains("@")) {
             // Another attempt cannot help, so the invoice goes to the dead-letter topic at once.
@@ -42,8 +43,9 @@ final class Mailer {
         }
     }
 
-    /** Stands in for a mail client, and only logs the mail. The server of one domain refuses every first attempt. */
-    private static void send(Invoice invoice, int attempt) throws IOException {
+    /** Stands in for a mail client, and only waits and logs. The server of one domain refuses every first attempt. */
+    private static void send(Invoice invoice, int attempt) throws IOException, InterruptedException {
+        Thread.sleep(SEND_MS);
         if (invoice.customer().endsWith("@busy.example") && attempt == 1) {
             throw new IOException("the mail server is busy");
         }

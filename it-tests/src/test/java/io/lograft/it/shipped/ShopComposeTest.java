@@ -70,6 +70,7 @@ class ShopComposeTest {
     }
 
     private String compose(String arguments) throws Exception {
-        return shell.run(COMMAND_MAX, ("docker compose " + arguments).split(" ")).orFail();
+        return shell.run(COMMAND_MAX, ("docker compose " + arguments).split(" "))
+                .orFail();
     }
 }

@@ -38,7 +38,8 @@ final class ShopLedger {
     /** Waits until the shop has finished all orders, and checks what must hold even after crashes. */
     void assertNothingIsLostOrBilledTwice() throws SQLException, IOException {
         shop.await("the outbox is empty", () -> column("SELECT id FROM outbox").isEmpty());
-        assertSame("shop-orders", read("shop-orders"), column("SELECT CONCAT_WS(',', id, customer, cents) FROM orders"));
+        assertSame(
+                "shop-orders", read("shop-orders"), column("SELECT CONCAT_WS(',', id, customer, cents) FROM orders"));
 
         awaitGroup("shop-invoicer", "shop-orders");
         String invoices = "SELECT CONCAT_WS(',', id, customer, cents * 6 / 5) FROM orders";
@@ -51,7 +52,9 @@ final class ShopLedger {
                 column("SELECT CONCAT_WS(',', order_id, cents) FROM bookings"),
                 column("SELECT CONCAT_WS(',', id, cents * 6 / 5) FROM orders"));
 
-        shop.await("the queue is empty", () -> cluster.queues().describe("shop-mailer").lag() == 0);
+        shop.await(
+                "the queue is empty",
+                () -> cluster.queues().describe("shop-mailer").lag() == 0);
         assertSame("the dead letters", read("dlq.shop-mailer"), column(invoices + " WHERE customer = 'dave'"));
         assertSame(
                 "the mails",
@@ -59,11 +62,15 @@ final class ShopLedger {
                 column("SELECT id FROM orders WHERE customer <> 'dave'"));
     }
 
-    /** Checks that no handler has finished an invoice twice, which only a crash may cause. */
+    /** Checks that no handler has run twice for an invoice without a retry, which only a crash may cause. */
     void assertNothingIsRepeated() throws IOException {
         for (String action : List.of(BOOKED, MAILED, REJECTED)) {
             assertThat(printed(action)).as(action).isNotEmpty().doesNotHaveDuplicates();
         }
+        assertThat(shop.output().lines())
+                .as("the mails whose first attempt was cut off")
+                .filteredOn(line -> line.contains("@example.com in attempt") && !line.endsWith(" attempt 1"))
+                .isEmpty();
     }
 
     private static void assertSame(String what, List<String> actual, List<String> expected) {

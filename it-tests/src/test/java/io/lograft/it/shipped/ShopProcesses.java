@@ -36,7 +36,9 @@ final class ShopProcesses implements AutoCloseable {
         this.project = project;
         shell = Shell.asBuilt()
                 .in(project)
-                .with("PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + System.getenv("PATH"))
+                .with(
+                        "PATH",
+                        Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + System.getenv("PATH"))
                 .with("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
                 .with("LOGRAFT_BOOTSTRAP", bootstrap)
                 .with("SHOP_DATABASE_PORT", Integer.toString(databasePort));
@@ -56,7 +58,9 @@ final class ShopProcesses implements AutoCloseable {
                         .orFail();
             }
         }
-        await("the output that the README shows", () -> block.missingFrom(output()).isEmpty());
+        await(
+                "the output that the README shows",
+                () -> block.missingFrom(output()).isEmpty());
     }
 
     void start(String part) throws IOException {
@@ -111,7 +115,8 @@ final class ShopProcesses implements AutoCloseable {
     }
 
     Connection connectToTheDatabase() throws SQLException, ReflectiveOperationException {
-        Driver h2 = (Driver) libraries.loadClass("org.h2.Driver").getConstructor().newInstance();
+        Driver h2 =
+                (Driver) libraries.loadClass("org.h2.Driver").getConstructor().newInstance();
         return h2.connect("jdbc:h2:tcp://127.0.0.1:" + databasePort + "/shop", new Properties());
     }
 

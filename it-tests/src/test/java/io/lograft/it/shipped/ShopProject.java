@@ -38,7 +38,11 @@ final class ShopProject {
                 .with(
                         "MAVEN_OPTS",
                         "-XX:TieredStopAtLevel=1 -Dmaven.compiler.failOnWarning=true -Dmaven.repo.local=" + repository)
-                .run(BUILD_MAX, "bash", "-ec", PrintedBlock.containing("mvn", README).code())
+                .run(
+                        BUILD_MAX,
+                        "bash",
+                        "-ec",
+                        PrintedBlock.containing("mvn", README).code())
                 .orFail();
         // JUnit would log a warning for each link.
         Shell.inRoot().run(BUILD_MAX, "rm", "-rf", repository.toString()).orFail();

@@ -96,12 +96,15 @@ final class ShopScenario {
                     Statement sql = holder.createStatement()) {
                 holder.setAutoCommit(false);
                 String lock = "SELECT id FROM outbox WHERE seq IS NOT NULL LIMIT 1 FOR UPDATE SKIP LOCKED";
-                shop.await("a numbered row is locked", () -> sql.executeQuery(lock).next());
+                shop.await(
+                        "a numbered row is locked", () -> sql.executeQuery(lock).next());
                 String waiting = """
                         SELECT session_id FROM information_schema.sessions
                         WHERE blocker_id IS NOT NULL AND executing_statement LIKE 'DELETE%'
                         """;
-                shop.await("the relay waits to delete it", () -> !ledger.column(waiting).isEmpty());
+                shop.await(
+                        "the relay waits to delete it",
+                        () -> !ledger.column(waiting).isEmpty());
                 shop.kill("relay");
                 holder.rollback();
             }
@@ -143,7 +146,10 @@ final class ShopScenario {
         for (String action : List.of(ShopLedger.BOOKED, ShopLedger.MAILED)) {
             shop.await(
                     "the shop has " + action + "s after " + last,
-                    () -> ledger.printed(action).stream().filter(id -> Long.parseLong(id) > last).count() >= 20);
+                    () -> ledger.printed(action).stream()
+                                    .filter(id -> Long.parseLong(id) > last)
+                                    .count()
+                            >= 20);
         }
     }
 }
