@@ -80,8 +80,22 @@ final class ShopProcesses implements AutoCloseable {
     /** Sends SIGTERM, and waits until the part has ended. */
     void stop(String part) throws InterruptedException {
         assertAllRun();
+        running.get(part).destroy();
+        awaitStop(part);
+    }
+
+    /** Sends SIGTERM to a part that cannot finish its work yet, and requires that it waits. */
+    void beginToStop(String part) throws InterruptedException {
         Process process = running.get(part);
         process.destroy();
+        assertThat(process.waitFor(Duration.ofSeconds(1)))
+                .as("%s has ended in the middle of its work", part)
+                .isFalse();
+    }
+
+    /** Waits until a part that has got SIGTERM has ended. */
+    void awaitStop(String part) throws InterruptedException {
+        Process process = running.get(part);
         assertThat(process.waitFor(WAIT_MAX)).as("%s ends on SIGTERM", part).isTrue();
         assertThat(running.remove(part).exitValue()).isEqualTo(STATUS_AFTER_SIGTERM);
     }

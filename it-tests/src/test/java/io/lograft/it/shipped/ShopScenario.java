@@ -12,6 +12,8 @@ import java.util.List;
 /** Runs {@code examples/shop} as its README does, and then stops and kills its parts while orders come in. */
 final class ShopScenario {
     private static final List<String> PARTS = List.of("relay", "invoicer", "bookkeeper", "mailer");
+    /** The last comes first, so that each still gets records when it is stopped. */
+    private static final List<String> READERS = List.of("mailer", "bookkeeper", "invoicer");
 
     private final ShopProcesses shop;
     private final ShopLedger ledger;
@@ -34,7 +36,7 @@ final class ShopScenario {
                 shop.type(PrintedBlock.containing("shop.jar database", README));
                 try (Connection db = shop.connectToTheDatabase();
                         Statement sql = db.createStatement()) {
-                    // The relay has to wait for a locked row until it is killed.
+                    // The relay has to wait for a locked row for as long as a test holds it.
                     sql.execute("SET DEFAULT_LOCK_TIMEOUT 600000");
                     ShopLedger ledger = new ShopLedger(shop, cluster, db);
                     shop.type(PrintedBlock.containing("shop.jar relay", README));
@@ -59,13 +61,12 @@ final class ShopScenario {
     /** Stops each part with SIGTERM while it has work, and starts it again. No earlier step may have killed anything. */
     void stopEachPart() throws Exception {
         whileOrdersComeIn(() -> {
-            // The last part stops first, so that each one still gets records.
-            for (String part : PARTS.reversed()) {
+            for (String part : READERS) {
                 shop.stop(part);
             }
-            assertThat(ledger.column("SELECT id FROM outbox WHERE seq IS NOT NULL"))
-                    .as("the rows of the relay's last round")
-                    .isEmpty();
+            whileTheRelayWaitsToDelete(() -> shop.beginToStop("relay"));
+            shop.awaitStop("relay");
+            assertThat(numberedRows()).as("the rows of the relay's last round").isEmpty();
             for (String part : PARTS) {
                 shop.start(part);
             }
@@ -92,33 +93,41 @@ final class ShopScenario {
     /** Kills the relay after the brokers have acknowledged its rows, and before it has deleted them. */
     void killTheRelayBeforeItDeletes() throws Exception {
         whileOrdersComeIn(() -> {
-            try (Connection holder = shop.connectToTheDatabase();
-                    Statement sql = holder.createStatement()) {
-                holder.setAutoCommit(false);
-                String lock = "SELECT id FROM outbox WHERE seq IS NOT NULL LIMIT 1 FOR UPDATE SKIP LOCKED";
-                shop.await(
-                        "a numbered row is locked", () -> sql.executeQuery(lock).next());
-                String waiting = """
-                        SELECT session_id FROM information_schema.sessions
-                        WHERE blocker_id IS NOT NULL AND executing_statement LIKE 'DELETE%'
-                        """;
-                shop.await(
-                        "the relay waits to delete it",
-                        () -> !ledger.column(waiting).isEmpty());
-                shop.kill("relay");
-                holder.rollback();
-            }
-            assertThat(ledger.column("SELECT id FROM outbox WHERE seq IS NOT NULL"))
+            whileTheRelayWaitsToDelete(() -> shop.kill("relay"));
+            assertThat(numberedRows())
                     .as("the rows that the next relay sends again")
                     .isNotEmpty();
             shop.start("relay");
         });
     }
 
+    /** Locks a numbered row, so that the event finds the relay between its sends and its delete. */
+    private void whileTheRelayWaitsToDelete(Event event) throws Exception {
+        try (Connection holder = shop.connectToTheDatabase();
+                Statement sql = holder.createStatement()) {
+            holder.setAutoCommit(false);
+            String lock = "SELECT id FROM outbox WHERE seq IS NOT NULL LIMIT 1 FOR UPDATE SKIP LOCKED";
+            shop.await("a numbered row is locked", () -> sql.executeQuery(lock).next());
+            String waiting = """
+                        SELECT session_id FROM information_schema.sessions
+                        WHERE blocker_id IS NOT NULL AND executing_statement LIKE 'DELETE%'
+                        """;
+            shop.await(
+                    "the relay waits to delete it",
+                    () -> !ledger.column(waiting).isEmpty());
+            event.happen();
+            holder.rollback();
+        }
+    }
+
+    private List<String> numberedRows() throws Exception {
+        return ledger.column("SELECT id FROM outbox WHERE seq IS NOT NULL");
+    }
+
     /** Kills the stage, the group's consumer and the queue's worker, and starts them again. */
     void killTheReaders() throws Exception {
         whileOrdersComeIn(() -> {
-            for (String part : List.of("mailer", "bookkeeper", "invoicer")) {
+            for (String part : READERS) {
                 shop.kill(part);
                 shop.start(part);
             }
