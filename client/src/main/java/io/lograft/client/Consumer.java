@@ -107,7 +107,8 @@ public final class Consumer implements AutoCloseable {
         this.lastPoll = new ConsumerLastPoll(assigned);
         this.group = groupId == null
                 ? null
-                : new ConsumerRebalanceHandler(session, assigned, lastPoll, this::signalStep, groupId, options, requestTimeoutMs);
+                : new ConsumerRebalanceHandler(
+                        session, assigned, lastPoll, this::signalStep, groupId, options, requestTimeoutMs);
         if (group != null) {
             group.reportCreditBy(memory::isOutOfCredit);
         }

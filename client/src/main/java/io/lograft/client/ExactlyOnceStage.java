@@ -1,6 +1,5 @@
 package io.lograft.client;
 
-import java.util.concurrent.locks.ReentrantLock;
 import io.lograft.client.core.produce.ClientTransactionStateMachine;
 import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,7 +227,8 @@ public final class ExactlyOnceStage implements AutoCloseable {
             if (running.tryLock(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)) {
                 return true;
             }
-            LOG.warn("the stage's function has not returned within {} ms, so its transaction is aborted", CLOSE_WAIT_MS);
+            LOG.warn(
+                    "the stage's function has not returned within {} ms, so its transaction is aborted", CLOSE_WAIT_MS);
         } catch (InterruptedException e) {
             isInterrupted = true;
         } finally {

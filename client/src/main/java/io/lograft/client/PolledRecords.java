@@ -1,11 +1,11 @@
 package io.lograft.client;
 
-import java.util.Spliterator;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.Spliterator;
 import java.util.function.Function;
 
 /**

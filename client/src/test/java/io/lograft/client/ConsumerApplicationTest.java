@@ -1,10 +1,10 @@
 package io.lograft.client;
 
-import io.lograft.client.serde.DeserializationException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.fake.FakeCluster;
+import io.lograft.client.serde.DeserializationException;
 import io.lograft.client.serde.Serdes;
 import io.lograft.client.serde.TypedConsumer;
 import io.lograft.client.serde.TypedConsumerRecord;
@@ -135,7 +135,9 @@ class ConsumerApplicationTest {
 
     @Test
     void aLoopThatPausesAndPollsToStayInItsGroupGetsNoRecordTwice() {
-        Consumer consumer = cluster.consumer("billing", ConsumerOptions.builder().autoCommit(Duration.ofNanos(1)).build());
+        Consumer consumer = cluster.consumer(
+                "billing",
+                ConsumerOptions.builder().autoCommit(Duration.ofNanos(1)).build());
         List<ConsumerRecord> records = firstPoll(consumer.subscribe("orders"));
         consumer.pause(List.of(ORDERS));
         for (ConsumerRecord record : records) {
@@ -197,7 +199,9 @@ class ConsumerApplicationTest {
         List<Long> seen = new ArrayList<>();
         while (!seen.contains(9L)) {
             try {
-                consumer.poll(SHORT).stream().findFirst().ifPresent(first -> seen.add(first.record().offset()));
+                consumer.poll(SHORT).stream()
+                        .findFirst()
+                        .ifPresent(first -> seen.add(first.record().offset()));
             } catch (DeserializationException e) {
                 consumer.skip(e);
             }
@@ -210,7 +214,10 @@ class ConsumerApplicationTest {
     void aCallbackMayCloseAConsumerWhoseHandlerStillSends() {
         fake.createTopic("invoices", 1);
         Producer quick = cluster.producer();
-        Producer lingering = cluster.producer(ProducerOptions.builder().linger(Duration.ofMillis(300)).lingerMin(Duration.ofMillis(300)).build());
+        Producer lingering = cluster.producer(ProducerOptions.builder()
+                .linger(Duration.ofMillis(300))
+                .lingerMin(Duration.ofMillis(300))
+                .build());
         Consumer consumer = subscribe();
 
         consumer.process(record -> {

@@ -2,7 +2,6 @@ package com.example.shop;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.NamedProducer;
-import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import java.sql.Connection;
@@ -37,7 +36,7 @@ final class OutboxRelay {
         }));
         try (Connection db = Database.connect();
                 Lograft cluster = Shop.connect();
-                NamedProducer producer = cluster.namedProducer("shop-outbox", ProducerOptions.defaults())) {
+                NamedProducer producer = cluster.namedProducer("shop-outbox")) {
             while (!isStopping) {
                 numberNewRows(db);
                 if (sendNumberedRows(db, producer) > 0) {

@@ -175,7 +175,8 @@ final class Application implements AutoCloseable {
         Map<TopicPartition, Long> ends = new HashMap<>(cluster.admin().endOffsets(partitions()));
         ends.values().removeIf(end -> end == 0);
         try (Consumer outsider = cluster.consumer(name)) {
-            outsider.committed(ends.keySet()).forEach((partition, committed) -> ends.remove(partition, committed.offset()));
+            outsider.committed(ends.keySet())
+                    .forEach((partition, committed) -> ends.remove(partition, committed.offset()));
         }
         return ends.isEmpty();
     }

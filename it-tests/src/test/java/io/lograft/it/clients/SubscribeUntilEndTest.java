@@ -1,28 +1,28 @@
 package io.lograft.it.clients;
 
-import io.lograft.proto.v1.OffsetReset;
-import io.lograft.client.OffsetAndMetadata;
-import io.lograft.model.TopicPartition;
-import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
+import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.RawCalls;
 import io.lograft.it.fixtures.SharedCluster;
+import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.OffsetReset;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -57,7 +57,7 @@ class SubscribeUntilEndTest {
                     .setReportStart(true)
                     .setStartTimeMs(nowMs - 1_000)
                     .setOffsetReset(OffsetReset.OFFSET_RESET_LATEST)
-.setUntilEnd(true)
+                    .setUntilEnd(true)
                     .build();
             List<BlockingClientCall<SubscribeRequest, SubscribeResponse>> streams = new ArrayList<>();
             for (int member = 0; member < 2; member++) {
@@ -99,9 +99,16 @@ class SubscribeUntilEndTest {
             cluster.admin().createTopic(NewTopic.of("replayed").withPartitions(1));
             cluster.producer().send(ProducerRecord.of("replayed", "read")).join();
             cluster.consumer("replayer").commit(Map.of(new TopicPartition("replayed", 0), OffsetAndMetadata.of(1)));
-            var stream = LogServiceGrpc.newBlockingV2Stub(calls.channel()).withDeadlineAfter(WAIT).subscribe();
+            var stream = LogServiceGrpc.newBlockingV2Stub(calls.channel())
+                    .withDeadlineAfter(WAIT)
+                    .subscribe();
             SubscribeRequest.Builder start = SubscribeRequest.newBuilder();
-            start.getStartBuilder().addTopics("replayed").setGroup("replayer").setCreditBytes(1).setUntilEnd(true).setTransactional(true);
+            start.getStartBuilder()
+                    .addTopics("replayed")
+                    .setGroup("replayer")
+                    .setCreditBytes(1)
+                    .setUntilEnd(true)
+                    .setTransactional(true);
             stream.write(start.build());
             assertThat(stream.read().getAssignedCount()).isOne();
             assertThat(stream.read().getAtEnd()).isTrue();

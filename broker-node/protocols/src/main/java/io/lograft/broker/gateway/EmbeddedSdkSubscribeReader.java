@@ -1,7 +1,5 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.client.group.GroupDescription;
-import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -12,6 +10,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.RebalanceListener;
+import io.lograft.client.group.GroupDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicId;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +92,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                 .offsetReset(
                         switch (start.getOffsetReset()) {
                             // The consumer would commit the latest offset before the start time is looked up.
-                            case OFFSET_RESET_LATEST -> start.hasStartTimeMs() ? OffsetReset.EARLIEST : OffsetReset.LATEST;
+                            case OFFSET_RESET_LATEST ->
+                                start.hasStartTimeMs() ? OffsetReset.EARLIEST : OffsetReset.LATEST;
                             case OFFSET_RESET_ERROR -> OffsetReset.ERROR;
                             case OFFSET_RESET_EARLIEST, OFFSET_RESET_UNSPECIFIED, UNRECOGNIZED -> OffsetReset.EARLIEST;
                         })
@@ -323,8 +324,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                 if (offsets.get(partition) < committed.offset()) {
                     throw new LograftException(
                             ErrorCode.INVALID_REQUEST,
-                            "a transactional stream cannot seek to offset " + offsets.get(partition) + " of " + partition
-                                    + ", because its group has committed " + committed.offset());
+                            "a transactional stream cannot seek to offset " + offsets.get(partition) + " of "
+                                    + partition + ", because its group has committed " + committed.offset());
                 }
             });
         }

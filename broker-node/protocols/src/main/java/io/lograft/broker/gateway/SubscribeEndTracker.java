@@ -1,12 +1,11 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.model.ErrorCode;
-import io.lograft.client.LograftException;
-import io.lograft.client.group.GroupDescription;
-import java.util.function.Supplier;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.group.GroupDescription;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Keeps a Subscribe stream with {@code until_end} below the ends that its partitions had at the start, and tells when
@@ -57,7 +57,8 @@ final class SubscribeEndTracker {
         Set<TopicPartition> assigned = consumer.assignment();
         Map<TopicPartition, OffsetAndMetadata> positions = consumer.positions();
         for (TopicPartition partition : assigned) {
-            long position = positions.containsKey(partition) ? positions.get(partition).offset() : 0;
+            long position =
+                    positions.containsKey(partition) ? positions.get(partition).offset() : 0;
             if (position < ends.getOrDefault(partition, 0L)) {
                 return false;
             }
