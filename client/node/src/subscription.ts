@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Seek } from "./assignment";
 import { nextBatchSize, TransactionBuilder } from "./batch-sizes";
 import type { Connection } from "./connection";
@@ -33,6 +32,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
   #onEnd = () => {};
   #leaving?: Promise<void>;
   #polling?: Promise<LogRecord[]>;
+  #isEndPolled = false;
   /** Limits batches to what the application handles within `#batchMs`. */
   #batchSize = Infinity;
   /** Half the poll interval, so that a batch that is slower than the one before still ends in time. */
@@ -61,17 +61,19 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   /**
    * Returns the next records, or none after the timeout. They count as handled at the next poll or commit. Call
-   * {@link close} when you are done, unless {@link hasEnded} is true.
+   * {@link close} when you are done, unless {@link hasEnded} is true. Once a poll has returned empty because of the end,
+   * the next one throws.
    */
   async poll(timeoutMs: number, maxRecords = 500): Promise<LogRecord[]> {
     const deadline = performance.now() + checkedMs("timeoutMs", timeoutMs, 0, Infinity);
     if (this.#polling) throw new Error("another poll of this subscription is still running");
+    if (this.#isEndPolled) throw new Error("the subscription has ended; check hasEnded before you poll");
     this.#begin("poll", maxRecords);
     this.#reader.markHandled();
     try {
       const records = await (this.#polling = this.#next(maxRecords, deadline));
-      // The turn keeps a loop that ignores the end from blocking the process.
-      if (records.length === 0 && this.#isOver) await this.#leave().then(() => nextTurn());
+      this.#isEndPolled = records.length === 0 && this.#isOver;
+      if (this.#isEndPolled) await this.#leave();
       return records;
     } catch (error) {
       await this.#leave();

@@ -122,6 +122,7 @@ test("the records of a poll count as handled at the next poll, but not at close"
   await orders.close();
 
   assert.deepEqual([commits(connection.links[0]), await orders.poll(0), orders.hasEnded], [[2], [], true]);
+  await assert.rejects(orders.poll(0), /has ended/);
 });
 
 test("the failure of a callback's own call reaches the application", async () => {

@@ -25,6 +25,7 @@ _CLOSE_TIMEOUT = 10.0
 _ASSIGNMENT_TIMEOUT = 30.0
 # Brokers up to version 0.6.0 have no poll interval, and their own release timeout is only 5 seconds.
 _OLD_RELEASE_TIMEOUT_MS = 30_000
+POLLED_AFTER_END = "the subscription has ended; check has_ended before you poll"
 
 
 class Subscription:
@@ -74,6 +75,7 @@ class Subscription:
         self._has_missed_topic = False
         self._has_looped = False
         self._is_stopped = False
+        self._is_end_polled = False
 
     def __enter__(self) -> "Subscription":
         return self
@@ -98,11 +100,14 @@ class Subscription:
     def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
         """Waits up to `timeout` seconds for records. The list counts as handled at the next poll or commit.
 
-        The list is empty if none came, or if the subscription :attr:`has_ended`.
+        The list is empty if none came, or if the subscription :attr:`has_ended`. Once a poll has returned empty for that
+        reason, the next one raises ValueError.
         """
         _check_count(max_records)
         if self._is_looping or self._is_inside:
             raise ValueError("poll is not called in a loop over the subscription, or in a callback")
+        if self._is_end_polled:
+            raise ValueError(POLLED_AFTER_END)
         self._owner = threading.current_thread()
         self._mark_handled()
         try:
@@ -111,6 +116,7 @@ class Subscription:
             self.close()
             raise
         if self._is_stopped and not self._current:
+            self._is_end_polled = True
             self.close()
         return list(self._current)
 

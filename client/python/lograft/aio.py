@@ -318,6 +318,7 @@ class Subscription:
         self._iterator: weakref.ref[AsyncGenerator[Any, None]] | None = None
         """It is gone as soon as the loop is left, although its clean-up runs later."""
         self._closing: Future[None] | None = None
+        self._is_end_polled = False
         self._is_transforming = False
 
     async def __aenter__(self) -> "Subscription":
@@ -336,6 +337,9 @@ class Subscription:
     async def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
         """As :meth:`lograft.Subscription.poll`. If it is cancelled, the next poll returns its records."""
         if self._closing is not None:
+            if self._is_end_polled:
+                raise ValueError(_subscription.POLLED_AFTER_END)
+            self._is_end_polled = True
             return []
         self._task = asyncio.current_task()
         polled: list[Record] = []

@@ -130,6 +130,11 @@ class PositionsTest(SubscribingTest):
         self.assertEqual(self.committed()[-1], 2)
         self.assertEqual(len(list(self.subscribe(serves(STARTED, ASSIGNED, records(0)), idle_timeout=0.3))), 1)
 
+    def test_a_loop_that_ignores_the_end_of_its_polls_does_not_spin(self):
+        orders = self.subscribe(serves(STARTED, ASSIGNED, AT_END), until_end=True)
+        self.assertEqual(orders.poll(WAIT), [])
+        self.assertRaisesRegex(ValueError, "has ended", orders.poll)
+
     def test_a_commit_after_an_empty_poll_needs_no_stream(self):
         def dies(requests):
             raise death()

@@ -371,6 +371,7 @@ public final class Consumer implements AutoCloseable {
      *   <li>If you close the consumer instead, the rest is not committed, nor is the record at which you left.
      *   <li>A for loop that throws at the list's last record looks as if it had ended, so closing commits that record.
      *       {@link #process} and the list's {@code forEach} can tell the difference.
+     *   <li>If you copy the list, you have seen all its records.
      * </ul>
      *
      * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
@@ -476,10 +477,10 @@ public final class Consumer implements AutoCloseable {
      * Returns an iterable that polls as needed, and waits for more records until the consumer is closed or its thread
      * is interrupted. A commit, including that of {@link #close}, covers the records up to the one for which
      * {@code hasNext} was last true. In a for loop, that is the current record, even if the loop throws. So use
-     * {@link #process} if your handler can fail.
+     * {@link #process} or {@code forEach} if your handler can fail.
      */
     public Iterable<ConsumerRecord> records() {
-        return () -> new ConsumerPollIterator(this);
+        return new ConsumerPollIterable(this);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.lograft.client;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
@@ -14,6 +15,7 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private final Consumer consumer;
+    private List<ConsumerRecord> lastPoll = List.of();
     private Iterator<ConsumerRecord> polled = Collections.emptyIterator();
 
     ConsumerPollIterator(Consumer consumer) {
@@ -27,7 +29,8 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
                 return false;
             }
             try {
-                polled = consumer.poll(POLL, 1).iterator();
+                lastPoll = consumer.poll(POLL, 1);
+                polled = lastPoll.iterator();
             } catch (IllegalStateException e) {
                 if (!consumer.isEnding()) {
                     throw e;
@@ -43,5 +46,12 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
             throw new NoSuchElementException("the consumer is closed");
         }
         return polled.next();
+    }
+
+    /** Notes that the handler of the current record has thrown. */
+    void markFailed() {
+        if (lastPoll instanceof PolledRecords<?> tracked) {
+            tracked.markFailed();
+        }
     }
 }

@@ -52,6 +52,11 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
         return isAllSeen || isOnlyCounted ? List.of() : recordsFrom(Math.max(0, firstUnseen - 1));
     }
 
+    /** Notes that the handler of the last record that was taken has thrown. */
+    void markFailed() {
+        isInAction = true;
+    }
+
     private int firstUnseen() {
         int index = 0;
         while (index < isSeen.length && isSeen[index]) {

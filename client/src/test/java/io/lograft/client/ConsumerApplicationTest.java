@@ -104,6 +104,15 @@ class ConsumerApplicationTest {
     }
 
     @Test
+    void aRecordAtWhichForEachOfAllRecordsThrowsIsNotCommitted() {
+        try (Consumer consumer = subscribe()) {
+            ignoringFailure(() -> consumer.records().forEach(record -> failAt(record, 4)));
+        }
+
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);
+    }
+
+    @Test
     void aListenersCommitLeavesUnseenRecordsOutToo() {
         Consumer consumer = cluster.consumer(
                 "billing", ConsumerOptions.builder().autoCommit(Duration.ZERO).build());

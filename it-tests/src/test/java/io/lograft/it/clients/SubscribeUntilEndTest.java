@@ -23,9 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,6 +124,87 @@ class SubscribeUntilEndTest {
         }
     }
 
+    @Test
+    void aMemberWaitsForThePartitionOfOneThatGoesAwayWithoutCommitting() throws Exception {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap());
+                RawCalls calls = new RawCalls(shared.brokers().address(1))) {
+            createWithOneRecord(cluster, "inherited");
+            var former = open(calls, start("inherited").setGroup("heir"));
+            assertThat(former.read().getAssignedCount()).isOne();
+            var next = open(calls, start("inherited").setGroup("heir"));
+            Eventually.holds(
+                    WAIT,
+                    "both are members",
+                    () -> cluster.admin().groups().describe("heir").members().size() == 2);
+            assertThatThrownBy(() -> next.read(2, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+            former.cancel("its broker has died", null);
+
+            assertThat(readToTheEnd(next)).containsExactly("only");
+        }
+    }
+
+    @Test
+    void aPositionBeyondTheLogIsResetBeforeTheEnd() throws Exception {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap());
+                RawCalls calls = new RawCalls(shared.brokers().address(1))) {
+            createWithOneRecord(cluster, "shorter");
+            var stream = open(
+                    calls,
+                    start("shorter")
+                            .addPositions(SubscribeRequest.Position.newBuilder()
+                                    .setTopic("shorter")
+                                    .setOffset(999)));
+
+            assertThat(stream.read().getAssignedCount()).isOne();
+            assertThat(stream.read().getRecordsCount()).isOne();
+            assertThat(stream.read().getAtEnd()).isTrue();
+        }
+    }
+
+    @Test
+    void aGroupCommitsItsStartTimeAndStopsWaitingForADeletedTopic() throws Exception {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap());
+                RawCalls calls = new RawCalls(shared.brokers().address(1))) {
+            createWithOneRecord(cluster, "doomed");
+            TopicPartition partition = new TopicPartition("doomed", 0);
+            var owner = open(
+                    calls, start("doomed").setGroup("late").setUntilEnd(false).setStartTimeMs(0));
+            assertThat(owner.read().getAssignedCount()).isOne();
+            assertThat(cluster.consumer("late").committed(Set.of(partition))).containsKey(partition);
+            var waiting = open(calls, start("doomed").setGroup("late"));
+            Eventually.holds(
+                    WAIT,
+                    "both are members",
+                    () -> cluster.admin().groups().describe("late").members().size() == 2);
+
+            cluster.admin().deleteTopic("doomed");
+
+            assertThatThrownBy(waiting::read).hasMessageContaining("doomed");
+        }
+    }
+
+    private static void createWithOneRecord(Lograft cluster, String topic) {
+        cluster.admin().createTopic(NewTopic.of(topic).withPartitions(1));
+        cluster.producer().send(ProducerRecord.of(topic, "only")).join();
+    }
+
+    private static SubscribeRequest.Start.Builder start(String topic) {
+        return SubscribeRequest.Start.newBuilder()
+                .addTopics(topic)
+                .setCreditBytes(1_000)
+                .setUntilEnd(true);
+    }
+
+    private static BlockingClientCall<SubscribeRequest, SubscribeResponse> open(
+            RawCalls calls, SubscribeRequest.Start.Builder start) throws InterruptedException, StatusException {
+        var stream = LogServiceGrpc.newBlockingV2Stub(calls.channel())
+                .withDeadlineAfter(WAIT)
+                .subscribe();
+        stream.write(SubscribeRequest.newBuilder().setStart(start).build());
+        return stream;
+    }
+
     private static void write(Lograft cluster, String kind, long timestampMs) {
         try (TransactionalProducer producer = cluster.transactionalProducer("nightly-writer")) {
             producer.begin();
@@ -143,7 +227,7 @@ class SubscribeUntilEndTest {
                 SubscribeRequest.Builder commit = SubscribeRequest.newBuilder();
                 commit.getCommitBuilder()
                         .addPositionsBuilder()
-                        .setTopic(TOPIC)
+                        .setTopic(record.getTopic())
                         .setPartition(record.getPartition())
                         .setOffset(record.getOffset() + 1);
                 stream.write(commit.build());

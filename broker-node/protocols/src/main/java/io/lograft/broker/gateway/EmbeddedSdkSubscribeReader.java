@@ -118,7 +118,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             listener = partitions;
             Map<TopicPartition, Long> offsets = assign();
             if (start.getUntilEnd()) {
-                end = new SubscribeEndTracker(consumer, group, offsets.keySet());
+                end = new SubscribeEndTracker(consumer, start, group, offsets.keySet());
             }
             partitions.assigned(resolved(offsets));
         } else {
@@ -127,7 +127,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                 List<TopicPartition> all = start.getTopicsList().stream()
                         .flatMap(topic -> consumer.partitionsOf(topic).stream())
                         .toList();
-                end = new SubscribeEndTracker(consumer, group, all);
+                end = new SubscribeEndTracker(consumer, start, group, all);
             }
             consumer.subscribe(start.getTopicsList(), start.getTopicPattern(), listener(partitions));
         }
@@ -173,6 +173,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             Map<TopicPartition, Long> found = SubscribeOffsetLookup.ofTimes(consumer, timesMs);
             found.forEach(consumer::seek);
             offsets.putAll(found);
+            commitStarts(found);
         } else if (start.getResolvePositions()) {
             try {
                 offsets.replaceAll(
@@ -183,6 +184,20 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             }
         }
         return offsets;
+    }
+
+    /** Otherwise the next run would look its own start time up, and skip the records in between. */
+    private void commitStarts(Map<TopicPartition, Long> offsets) {
+        if (start.getGroup().isEmpty() || offsets.isEmpty()) {
+            return;
+        }
+        try {
+            consumer.commit(points(offsets));
+        } catch (LograftException e) {
+            // A member that has lost the partitions meanwhile subscribes again.
+            boolean isFenced = e.code() == ErrorCode.UNKNOWN_MEMBER || e.code() == ErrorCode.ILLEGAL_GENERATION;
+            throw isFenced ? new LograftException(ErrorCode.UNAVAILABLE, e.getMessage(), e) : e;
+        }
     }
 
     /** Refuses a bad expression at once; the coordinator would do so only when the member joins. */
@@ -330,6 +345,9 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             });
         }
         offsets.forEach(consumer::seek);
+        if (end != null) {
+            end.sought(offsets);
+        }
         return offsets;
     }
 
@@ -362,9 +380,14 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
 
     @Override
     public CompletableFuture<Failure> commit(Map<TopicPartition, Long> offsets) {
+        return consumer.commitAsync(points(offsets))
+                .handle((nothing, failure) -> failure == null ? null : toProto(failure));
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> points(Map<TopicPartition, Long> offsets) {
         Map<TopicPartition, OffsetAndMetadata> points = new HashMap<>();
         offsets.forEach((partition, offset) -> points.put(partition, OffsetAndMetadata.of(offset)));
-        return consumer.commitAsync(points).handle((nothing, failure) -> failure == null ? null : toProto(failure));
+        return points;
     }
 
     private static Failure toProto(Throwable failure) {
@@ -382,8 +405,10 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
 
     @Override
     public void close() {
-        try {
-            consumer.close();
+        try (consumer) {
+            if (end != null) {
+                end.commitEnds();
+            }
         } finally {
             closed.run();
         }
