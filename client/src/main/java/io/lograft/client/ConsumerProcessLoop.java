@@ -47,7 +47,8 @@ final class ConsumerProcessLoop {
 
     /** Handles records until it is stopped or fails, and closes the consumer. */
     void run() {
-        try (AutoCloseable closing = consumer::closeNow) {
+        AutoCloseable closing = consumer::closeNow;
+        try (closing) {
             while (!isEnding()) {
                 List<ConsumerRecord> polled = consumer.poll(POLL, 1);
                 if (!isEnding()) {

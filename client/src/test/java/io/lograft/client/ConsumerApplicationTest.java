@@ -37,7 +37,7 @@ class ConsumerApplicationTest {
     private final Lograft cluster = Lograft.connect(fake.bootstrap());
 
     /** A way to use the list of a poll, and the offset that closing commits after it. */
-    private record Use(String name, long committed, java.util.function.Consumer<List<ConsumerRecord>> program) {
+    record Use(String name, long committed, java.util.function.Consumer<List<ConsumerRecord>> program) {
         @Override
         public String toString() {
             return name;

@@ -216,7 +216,7 @@ class ApplicationsTest {
         String address = "127.0.0.1:" + port;
         int longerThanIdleMs = (int) Nginx.IDLE_TIMEOUT.toMillis() * 3 / 2;
         prepareBroker("advertised.address=" + address);
-        try (Nginx nginx = new Nginx(root, port, broker.address(1))) {
+        try (Nginx _ = new Nginx(root, port, broker.address(1))) {
             broker.restart(List.of(1));
             forEach(ALL_ROLES, application -> {
                 application.connectTo(address);

@@ -5,6 +5,7 @@ import io.lograft.it.fixtures.MissingProgram;
 import io.lograft.it.fixtures.PageProgram;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ final class Nginx implements AutoCloseable {
             if (!process.isAlive()) {
                 throw new AssertionError("nginx has ended: " + Files.readString(log));
             }
-            new Socket("127.0.0.1", port).close();
+            new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close();
             return true;
         });
     }
