@@ -54,7 +54,7 @@ class DeletedTopicReadersTest {
     void aQueueWorkerWarnsWhileItsTopicIsMissing() {
         try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
             cluster.admin().createTopic(ORDERS);
-            try (QueueConsumer worker = cluster.queue("billing").subscribe(List.of("orders"))) {
+            try (QueueConsumer worker = cluster.queue("waiting-for-orders").subscribe(List.of("orders"))) {
                 cluster.admin().deleteTopic("orders");
                 Eventually.holds(
                         PATIENCE,
