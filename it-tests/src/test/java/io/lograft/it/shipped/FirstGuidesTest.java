@@ -112,7 +112,7 @@ class FirstGuidesTest {
     private void packages() throws Exception {
         PageReader page = new PageReader(host, "docs/guides/python-and-node.md");
         // The packages are installed already.
-        page.typeUpTo("make packages");
+        page.typeUpTo("pip install");
         page.save("import lograft", "worker.py");
         page.pressControlC(page.startInAnotherTerminal(page.typeUpTo("python3 worker.py")));
         page.save("@lograft/client", "worker.mjs");
