@@ -7,7 +7,6 @@ import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
-import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.RebalanceListener;
 import io.lograft.client.group.GroupDescription;
@@ -52,6 +51,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
 
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
+    private final SubscribeStartOffsets startOffsets;
     private final EmbeddedConsumerMemoryBudget.ConsumerMemory memory;
     private final ForwardedRequestTracker forwarded;
     private final Runnable closed;
@@ -81,6 +81,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         this.group = () -> client.cluster().admin().groups().describe(start.getGroup());
         this.consumer = client.cluster()
                 .consumerWithin(memory, Optional.of(start.getGroup()).filter(name -> !name.isEmpty()), options);
+        this.startOffsets = new SubscribeStartOffsets(consumer, start);
     }
 
     static ConsumerOptions options(
@@ -120,7 +121,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             if (start.getUntilEnd()) {
                 end = new SubscribeEndTracker(consumer, start, group, offsets.keySet());
             }
-            partitions.assigned(resolved(offsets));
+            partitions.assigned(startOffsets.resolved(offsets));
         } else {
             checkPattern(start);
             if (start.getUntilEnd()) {
@@ -164,42 +165,6 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         }
     }
 
-    /** Fills in the unknown start offsets as far as the client has asked for it. */
-    private Map<TopicPartition, Long> resolved(Map<TopicPartition, Long> offsets) {
-        if (start.hasStartTimeMs()) {
-            Map<TopicPartition, Long> timesMs = new HashMap<>(offsets);
-            timesMs.values().removeIf(offset -> offset != UNKNOWN_OFFSET);
-            timesMs.replaceAll((partition, unknown) -> start.getStartTimeMs());
-            Map<TopicPartition, Long> found = SubscribeOffsetLookup.ofTimes(consumer, timesMs);
-            found.forEach(consumer::seek);
-            offsets.putAll(found);
-            commitStarts(found);
-        } else if (start.getResolvePositions()) {
-            try {
-                offsets.replaceAll(
-                        (partition, offset) -> offset == UNKNOWN_OFFSET ? consumer.position(partition) : offset);
-            } catch (LograftException e) {
-                // The partitions are read anyway, so the client must be notified of them.
-                LOG.debug("the start positions of {} are not all known: {}", offsets.keySet(), e.getMessage());
-            }
-        }
-        return offsets;
-    }
-
-    /** Otherwise the next run would look its own start time up, and skip the records in between. */
-    private void commitStarts(Map<TopicPartition, Long> offsets) {
-        if (start.getGroup().isEmpty() || offsets.isEmpty()) {
-            return;
-        }
-        try {
-            consumer.commit(points(offsets));
-        } catch (LograftException e) {
-            // A member that has lost the partitions meanwhile subscribes again.
-            boolean isFenced = e.code() == ErrorCode.UNKNOWN_MEMBER || e.code() == ErrorCode.ILLEGAL_GENERATION;
-            throw isFenced ? new LograftException(ErrorCode.UNAVAILABLE, e.getMessage(), e) : e;
-        }
-    }
-
     /** Refuses a bad expression at once; the coordinator would do so only when the member joins. */
     static void checkPattern(SubscribeRequest.Start start) {
         try {
@@ -217,7 +182,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             @Override
             public void onAssigned(Set<TopicPartition> assigned) {
                 try {
-                    partitions.assigned(resolved(committed(assigned)));
+                    partitions.assigned(startOffsets.inGroup(assigned));
                 } catch (LograftException e) {
                     partitions.failed(e);
                 }
@@ -233,21 +198,6 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                 partitions.lost(lost);
             }
         };
-    }
-
-    private Map<TopicPartition, Long> committed(Set<TopicPartition> partitions) {
-        Map<TopicPartition, Long> offsets = new TreeMap<>();
-        partitions.forEach(partition -> offsets.put(partition, UNKNOWN_OFFSET));
-        try {
-            consumer.committed(partitions).forEach((partition, point) -> offsets.put(partition, point.offset()));
-        } catch (LograftException e) {
-            if (start.hasStartTimeMs()) {
-                throw e; // The start time must not replace a committed offset.
-            }
-            // The consumer still reads them from its known positions, so the client must be notified of them.
-            LOG.debug("the start positions of {} are not reported: {}", partitions, e.getMessage());
-        }
-        return offsets;
     }
 
     @Override
@@ -380,14 +330,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
 
     @Override
     public CompletableFuture<Failure> commit(Map<TopicPartition, Long> offsets) {
-        return consumer.commitAsync(points(offsets))
+        return consumer.commitAsync(SimpleApiRecordConverter.toSdk(offsets))
                 .handle((nothing, failure) -> failure == null ? null : toProto(failure));
-    }
-
-    private static Map<TopicPartition, OffsetAndMetadata> points(Map<TopicPartition, Long> offsets) {
-        Map<TopicPartition, OffsetAndMetadata> points = new HashMap<>();
-        offsets.forEach((partition, offset) -> points.put(partition, OffsetAndMetadata.of(offset)));
-        return points;
     }
 
     private static Failure toProto(Throwable failure) {

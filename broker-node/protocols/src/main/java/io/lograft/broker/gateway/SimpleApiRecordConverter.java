@@ -3,6 +3,7 @@ package io.lograft.broker.gateway;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -17,6 +18,7 @@ import io.lograft.record.RecordHeader;
 import io.lograft.wire.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -103,6 +105,13 @@ public final class SimpleApiRecordConverter {
             }
         }
         return response.build();
+    }
+
+    /** Converts the offsets of a commit. */
+    static Map<TopicPartition, OffsetAndMetadata> toSdk(Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> points = new HashMap<>();
+        offsets.forEach((partition, offset) -> points.put(partition, OffsetAndMetadata.of(offset)));
+        return points;
     }
 
     static Failure notAssigned(TopicPartition partition) {
