@@ -97,7 +97,11 @@ public enum Feature {
             8, "topics that follow the cluster's `min.insync.replicas` and `flush.mode`, limits changed at run time"),
     KAFKA_4_4_SETTINGS(8, "the settings that Kafka 4.3 and 4.4 added"),
     SUBNET_ACLS(8, "new ACLs for subnets"),
-    DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has");
+    DAMAGED_RANGES(8, "copying and giving up damaged ranges that no replica has"),
+
+    /** Includes the reports of restarted replicas, and a follower's report that its leader lacks committed records. */
+    COMPARED_LOGS(9, "elections that compare the logs of restarted replicas"),
+    LOG_INVENTORY(9, "the inventory of a log directory");
 
     private final int version;
     private final String description;
