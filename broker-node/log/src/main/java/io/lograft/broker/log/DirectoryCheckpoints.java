@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.recovery.LogCheckpoints;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -52,14 +53,9 @@ public final class DirectoryCheckpoints {
         return new DirectoryCheckpoints(store);
     }
 
-    LogRecovery.Checkpoints forRecovery(TopicPartition name, boolean wasStopClean) {
-        return new LogRecovery.Checkpoints(
-                wasStopClean,
-                recoveryPoints.offset(name),
-                highWatermarks.offset(name),
-                logStarts.offset(name, -1),
-                0,
-                Long.MAX_VALUE);
+    LogCheckpoints forRecovery(TopicPartition name, boolean wasStopClean) {
+        return new LogCheckpoints(
+                wasStopClean, recoveryPoints.offset(name), highWatermarks.offset(name), logStarts.offset(name, -1));
     }
 
     /**

@@ -6,13 +6,14 @@ import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.JournalEntry;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
+import io.lograft.broker.log.recovery.LogCheckpoints;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes a log's batches from the write-ahead journal back into their segment, before {@link LogRecovery} runs. It may
+ * Writes a log's batches from the write-ahead journal back into their segment, before {@link LogLoader} runs. It may
  * be interrupted and repeated at any point until {@link #finish}. Runs once per log, on any thread.
  */
 final class JournalReplay {
@@ -110,8 +111,8 @@ final class JournalReplay {
      * Adds the replay's results to the checkpoints. A log with a mark was not closed cleanly, even if its directory is
      * marked clean.
      */
-    LogRecovery.Checkpoints addTo(LogRecovery.Checkpoints checkpoints) {
-        return new LogRecovery.Checkpoints(
+    LogLoader.Checkpoints addTo(LogCheckpoints checkpoints) {
+        return new LogLoader.Checkpoints(
                 checkpoints.isClean() && marks.isEmpty(),
                 checkpoints.recoveryPoint(),
                 checkpoints.highWatermark(),

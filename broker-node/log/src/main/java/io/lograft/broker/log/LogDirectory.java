@@ -9,6 +9,8 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.broker.log.recovery.LogRecovery;
+import io.lograft.broker.log.recovery.RepairedLog;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -263,29 +265,18 @@ public final class LogDirectory implements AutoCloseable {
      * @throws CorruptLogException if the replica is lost
      */
     public PartitionLog openPartition(TopicPartition name, LogConfig config, long nowMs) throws IOException {
-        PartitionFiles files = new PartitionFiles(store, name.toString());
+        return recovery(name).open(name, config, nowMs);
+    }
 
-        JournalReplay replay = JournalReplay.run(files, journals);
-        PartitionLog log = new PartitionLog(
-                name,
-                files,
-                config,
-                LogRecovery.open(
-                        files, config, replay.addTo(checkpoints.forRecovery(name, lastStop.isClean())), nowMs));
-        try {
-            replay.finish();
-        } catch (IOException failed) {
-            log.abandon();
-            throw failed;
-        }
-        return log;
+    private LogRecovery recovery(TopicPartition name) {
+        return new LogRecovery(store, name.toString(), journals, checkpoints.forRecovery(name, lastStop.isClean()));
     }
 
     /**
-     * Makes a log that {@link #openPartition} refuses usable again, see {@link LogRepair}. Empty for a log that opens. For a
+     * Makes a log that {@link #openPartition} refuses usable again, see {@link LogRecovery#repair}. Empty for a log that opens. For a
      * tool, which does not call {@link #beginWriting}.
      */
-    public Optional<LogRepair.Repaired> repair(TopicPartition name, long nowMs) throws IOException {
+    public Optional<RepairedLog> repair(TopicPartition name, long nowMs) throws IOException {
         try {
             openPartition(name, LogConfig.DEFAULTS, nowMs).abandon();
             return Optional.empty();
@@ -298,13 +289,8 @@ public final class LogDirectory implements AutoCloseable {
                     REPAIRED,
                     repaired.stream().map(TopicPartition::toString).collect(Collectors.joining("\n")));
             PartitionFiles files = new PartitionFiles(store, name.toString());
-            return Optional.of(LogRepair.run(
-                    name,
-                    files,
-                    JournalReplay.salvage(files, journals),
-                    checkpoints.forRecovery(name, lastStop.isClean()),
-                    damage.getMessage(),
-                    nowMs));
+            LogRecovery.Archive archive = offset -> new TruncatedLogArchive(store).keepFrom(name, files, offset);
+            return Optional.of(recovery(name).repair(damage, archive, nowMs));
         }
     }
 
@@ -342,8 +328,7 @@ public final class LogDirectory implements AutoCloseable {
         store.syncDirectory(unfinished);
         store.rename(unfinished, name.toString());
         store.syncDirectory("");
-        PartitionFiles renamed = new PartitionFiles(store, name.toString());
-        return new PartitionLog(name, renamed, config, LogRecovery.empty(renamed, metadata, isNameUsed));
+        return LogRecovery.openCreated(store, name.toString(), name, config);
     }
 
     /** See {@link DirectoryJournals#begin}. */

@@ -1,8 +1,9 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.damage.DamagedRange;
-import io.lograft.model.TopicPartition;
+import io.lograft.broker.log.recovery.LogCheckpoints;
+import io.lograft.broker.log.recovery.LogRecovery;
+import io.lograft.broker.log.recovery.RepairedLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,23 +12,14 @@ import java.util.List;
  * Cuts off the doubtful end of a corrupt log, so that a broker can open it again. The affected segments are first saved
  * in the {@link TruncatedLogArchive}. An interrupted repair can be repeated.
  */
-public final class LogRepair {
-    /**
-     * The result of repairing a corrupt log.
-     *
-     * @param damage why the log could not be opened
-     * @param keptIn where the truncated segments were saved; empty if nothing had to be truncated
-     * @param damagedRanges the damage before the log end, which the broker will try to fill from other copies
-     */
-    public record Repaired(String damage, long logEndOffset, List<String> keptIn, List<DamagedRange> damagedRanges) {}
-
+final class LogRepair {
     private LogRepair() {}
 
-    static Repaired run(
-            TopicPartition name,
+    static RepairedLog run(
+            LogRecovery.Archive archive,
             PartitionFiles files,
             JournalReplay replay,
-            LogRecovery.Checkpoints checkpoints,
+            LogCheckpoints checkpoints,
             String damage,
             long nowMs)
             throws IOException {
@@ -35,14 +27,14 @@ public final class LogRepair {
         long end = Long.MAX_VALUE;
         while (true) {
             try {
-                LogRecovery.Opened opened = LogRecovery.open(
+                LogLoader.Opened opened = LogLoader.open(
                         files, LogConfig.DEFAULTS, replay.addTo(checkpoints).cutAt(end), nowMs);
                 List<Segment> segments = opened.segments();
                 for (Segment segment : segments) {
                     segment.close();
                 }
                 replay.finish();
-                return new Repaired(
+                return new RepairedLog(
                         damage,
                         segments.getLast().nextOffset(),
                         keptIn,
@@ -53,22 +45,9 @@ public final class LogRepair {
                     throw found;
                 }
                 end = found.offset();
-                keptIn.add(new TruncatedLogArchive(files.store())
-                        .keep(name, files.readMetadata().orElseThrow(() -> found), segmentsFrom(files, end)));
+                keptIn.add(archive.keepFrom(end));
                 files.writeTruncationPoint(end);
             }
         }
-    }
-
-    private static List<TruncatedLogArchive.Part> segmentsFrom(PartitionFiles files, long offset) throws IOException {
-        List<TruncatedLogArchive.Part> parts = new ArrayList<>();
-        for (long base : files.offsets(PartitionFiles.LOG_SUFFIX)) {
-            if (base <= offset) {
-                parts.clear();
-            }
-            String path = files.path(base, PartitionFiles.LOG_SUFFIX);
-            parts.add(new TruncatedLogArchive.Part(path, 0, files.store().sizeBytes(path), base));
-        }
-        return parts;
     }
 }

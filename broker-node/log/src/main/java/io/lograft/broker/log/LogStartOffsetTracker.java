@@ -28,7 +28,7 @@ final class LogStartOffsetTracker {
 
     private boolean hasLostProducers;
 
-    LogStartOffsetTracker(PartitionFiles files, LogRecovery.Opened opened, ProducerStateBudget producerBudget)
+    LogStartOffsetTracker(PartitionFiles files, LogLoader.Opened opened, ProducerStateBudget producerBudget)
             throws IOException {
         this.files = files;
         this.producerBudget = producerBudget;

@@ -57,7 +57,7 @@ public final class PartitionLog {
     private final LogDamage damage;
     private final PeerCompaction peerCompaction;
 
-    PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
+    PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogLoader.Opened opened)
             throws IOException {
         this.name = name;
         this.topicId = opened.metadata().topicId();

@@ -41,7 +41,7 @@ final class PartitionLogState {
     private long truncations;
     private volatile LogView view;
 
-    PartitionLogState(PartitionId id, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
+    PartitionLogState(PartitionId id, PartitionFiles files, LogConfig config, LogLoader.Opened opened)
             throws IOException {
         this.files = files;
         this.config = config;

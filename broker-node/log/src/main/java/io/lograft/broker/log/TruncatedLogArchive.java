@@ -78,6 +78,21 @@ public final class TruncatedLogArchive {
         return parts;
     }
 
+    /** Keeps the segments of a closed log from the one that holds an offset, and returns the name of their directory. */
+    String keepFrom(TopicPartition name, PartitionFiles files, long offset) throws IOException {
+        PartitionFiles.Metadata metadata = files.readMetadata()
+                .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
+        List<Part> parts = new ArrayList<>();
+        for (long base : files.offsets(PartitionFiles.LOG_SUFFIX)) {
+            if (base <= offset) {
+                parts.clear();
+            }
+            String path = files.path(base, PartitionFiles.LOG_SUFFIX);
+            parts.add(new Part(path, 0, store.sizeBytes(path), base));
+        }
+        return keep(name, metadata, parts);
+    }
+
     /**
      * Keeps the end of a log, durably, and returns the name of its directory. The first part is copied, because its
      * segment is about to be cut. The others are whole segments that will be deleted, so links do for them.

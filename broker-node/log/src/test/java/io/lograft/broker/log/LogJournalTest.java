@@ -12,6 +12,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.broker.log.recovery.RepairedLog;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
@@ -232,7 +233,7 @@ final class LogJournalTest {
         assertThatThrownBy(() -> recover(0, Loss.NONE)).hasMessageContaining("relies on this journal");
 
         long sizeBytes = store.sizeBytes(segment);
-        LogRepair.Repaired repaired = directory.repair(name(0), 2_000).orElseThrow();
+        RepairedLog repaired = directory.repair(name(0), 2_000).orElseThrow();
 
         assertThat(store.sizeBytes(repaired.keptIn().getFirst() + "/00000000000000000000.log"))
                 .isEqualTo(sizeBytes);

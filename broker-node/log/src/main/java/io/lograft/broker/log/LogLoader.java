@@ -6,10 +6,16 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.journal.DirectoryJournals;
+import io.lograft.broker.log.recovery.LogCheckpoints;
+import io.lograft.broker.log.recovery.LogRecovery;
+import io.lograft.broker.log.recovery.RepairedLog;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
+import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,7 +47,7 @@ import java.util.Set;
  * <p>A log does not open if damage hides where it ends, or where a leader epoch begins. Its replica then counts as lost,
  * and must not lead (P6).
  */
-final class LogRecovery {
+public final class LogLoader {
 
     /**
      * The partition's checkpoints from the log directory.
@@ -125,8 +131,7 @@ final class LogRecovery {
     /** Epoch of the last batch, where a summary tells it. */
     private OptionalInt lastEpoch = OptionalInt.empty();
 
-    private LogRecovery(PartitionFiles files, LogConfig config, Checkpoints checkpoints, long nowMs)
-            throws IOException {
+    private LogLoader(PartitionFiles files, LogConfig config, Checkpoints checkpoints, long nowMs) throws IOException {
         this.files = files;
         this.config = config;
         this.nowMs = nowMs;
@@ -136,10 +141,14 @@ final class LogRecovery {
         this.storedDamage = files.readDamage();
     }
 
-    /** The log in a directory that was just made, with an empty segment at offset 0. */
-    static Opened empty(PartitionFiles files, PartitionFiles.Metadata metadata, boolean hasTruncationPoint)
+    /** See {@link LogRecovery#openCreated}. */
+    public static PartitionLog openCreated(FileStore store, String folder, TopicPartition name, LogConfig config)
             throws IOException {
-        return new Opened(
+        PartitionFiles files = new PartitionFiles(store, folder);
+        PartitionFiles.Metadata metadata = files.readMetadata()
+                .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
+        boolean hasTruncationPoint = files.readTruncationPoint().isPresent();
+        Opened empty = new Opened(
                 List.of(Segment.open(files, 0)),
                 0,
                 0,
@@ -149,13 +158,51 @@ final class LogRecovery {
                 metadata,
                 hasTruncationPoint,
                 KnownDamage.NONE);
+        return new PartitionLog(name, files, config, empty);
+    }
+
+    /** See {@link LogRecovery#open}. */
+    public static PartitionLog open(
+            FileStore store,
+            String folder,
+            TopicPartition name,
+            LogConfig config,
+            DirectoryJournals journals,
+            LogCheckpoints checkpoints,
+            long nowMs)
+            throws IOException {
+        PartitionFiles files = new PartitionFiles(store, folder);
+        JournalReplay replay = JournalReplay.run(files, journals);
+        PartitionLog log = new PartitionLog(name, files, config, open(files, config, replay.addTo(checkpoints), nowMs));
+        try {
+            replay.finish();
+        } catch (IOException failed) {
+            log.abandon();
+            throw failed;
+        }
+        return log;
+    }
+
+    /** See {@link LogRecovery#repair}. */
+    public static RepairedLog repair(
+            FileStore store,
+            String folder,
+            DirectoryJournals journals,
+            LogCheckpoints checkpoints,
+            CorruptLogException damage,
+            LogRecovery.Archive archive,
+            long nowMs)
+            throws IOException {
+        PartitionFiles files = new PartitionFiles(store, folder);
+        return LogRepair.run(
+                archive, files, JournalReplay.salvage(files, journals), checkpoints, damage.getMessage(), nowMs);
     }
 
     static Opened open(PartitionFiles files, LogConfig config, Checkpoints checkpoints, long nowMs) throws IOException {
         PartitionFiles.Metadata metadata = files.readMetadata()
                 .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
         files.deleteLeftovers();
-        LogRecovery recovery = new LogRecovery(files, config, checkpoints, nowMs);
+        LogLoader recovery = new LogLoader(files, config, checkpoints, nowMs);
         try {
             return recovery.run(metadata);
         } catch (IOException | RuntimeException e) {
