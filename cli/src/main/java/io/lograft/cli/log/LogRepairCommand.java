@@ -1,6 +1,6 @@
 package io.lograft.cli.log;
 
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.cli.CliCommandResult;

@@ -10,7 +10,7 @@ import io.lograft.broker.app.disk.FilePermissionChecker;
 import io.lograft.broker.app.disk.StartupErrorFormatter;
 import io.lograft.broker.app.member.RegistrationRefusedException;
 import io.lograft.broker.app.process.ProcessIdentity;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.Main;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.app.disk.DiskReserve;
 import io.lograft.broker.app.disk.FileSystemLogDirectory;
 import io.lograft.broker.host.DirectoryPlacementPolicy.Candidate;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;

@@ -2,10 +2,10 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.DirectoryCheckpoints;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
@@ -66,7 +66,7 @@ final class FormatDocumentTest {
         append(log, BatchOptions.plain(Compression.NONE), 1500, 5, "d");
         append(log, BatchOptions.plain(Compression.NONE), 3000, 5, "e");
         log.closeCleanly();
-        directory.checkpoints().write(Map.of(name, new DirectoryCheckpoints.Checkpoint(log.recoveryPoint(), 4, 0)));
+        directory.writeCheckpoints(Map.of(name, new ReplicaCheckpoint(log.recoveryPoint(), 4, 0)));
         directory.closeCleanly();
 
         List<String> shown = blocks("segment.md", "## Example");

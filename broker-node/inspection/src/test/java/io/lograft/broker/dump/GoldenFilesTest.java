@@ -2,9 +2,9 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
 import java.io.File;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package io.lograft.broker.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.log.DirectoryCheckpoints;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
@@ -142,11 +142,8 @@ public final class SampleDirectory {
     void checkpoint() throws IOException {
         for (PartitionLog log : List.of(orders, groups)) {
             var point = log.recoveryPoint();
-            directory
-                    .checkpoints()
-                    .write(Map.of(
-                            log.name(),
-                            new DirectoryCheckpoints.Checkpoint(point, log.logEndOffset(), log.logStartOffset())));
+            directory.writeCheckpoints(
+                    Map.of(log.name(), new ReplicaCheckpoint(point, log.logEndOffset(), log.logStartOffset())));
             log.recorded(point, log.logStartOffset());
         }
     }

@@ -46,7 +46,7 @@ public final class DamagedLogQuarantine {
      * Sets the directory aside as a log of this partition, durably, and returns its new name. One that was set aside
      * before stays too, as it may have more records.
      */
-    String adopt(String directory, TopicPartition name, TopicId topic, Reason reason) throws IOException {
+    public String adopt(String directory, TopicPartition name, TopicId topic, Reason reason) throws IOException {
         String suffix = reason == Reason.DAMAGED ? SUFFIX : REMOVED_SUFFIX;
         String rest = "-" + name.partition() + "." + topic;
         String renamed = DirectoryNameTruncator.of(name.topic(), rest + suffix);

@@ -608,12 +608,12 @@ public final class PartitionLog {
     }
 
     /** The point that the checkpoint of the log directory records for this partition. */
-    public DirectoryCheckpoints.RecoveryPoint recoveryPoint() {
-        return new DirectoryCheckpoints.RecoveryPoint(flushTracker.recoveryPoint(), contents.truncations());
+    public RecoveryPoint recoveryPoint() {
+        return new RecoveryPoint(flushTracker.recoveryPoint(), contents.truncations());
     }
 
     /** To be called when a value of {@link #recoveryPoint}, and the log start of then, have been written durably. */
-    public void recorded(DirectoryCheckpoints.RecoveryPoint point, long startOffset) throws IOException {
+    public void recorded(RecoveryPoint point, long startOffset) throws IOException {
         if (point.truncations() == contents.truncations()) {
             contents.start().checkpointed(startOffset);
             flushTracker.recoveryPointRecorded(point.offset());

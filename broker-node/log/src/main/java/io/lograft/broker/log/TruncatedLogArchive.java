@@ -32,11 +32,11 @@ public final class TruncatedLogArchive {
      */
     record Part(String path, long position, long sizeBytes, long baseOffset) {}
 
-    TruncatedLogArchive(FileStore store) {
+    public TruncatedLogArchive(FileStore store) {
         this.store = store;
     }
 
-    List<String> list() throws IOException {
+    public List<String> list() throws IOException {
         List<String> found = new ArrayList<>();
         for (String name : store.list("")) {
             if (name.endsWith(SUFFIX) && store.isDirectory(name)) {
@@ -47,7 +47,7 @@ public final class TruncatedLogArchive {
     }
 
     /** Takes over a directory in which no file is open, durably, and returns its new name. */
-    String adopt(String directory, TopicPartition name, TopicId topic) throws IOException {
+    public String adopt(String directory, TopicPartition name, TopicId topic) throws IOException {
         for (int number = 1; ; number++) {
             String kept = DirectoryNameTruncator.of(
                     name.topic(), "-" + name.partition() + "." + topic + "." + number + SUFFIX);
@@ -158,7 +158,8 @@ public final class TruncatedLogArchive {
     /** Returns the directory in which an archive is written, after deleting any leftover of that name. */
     private PartitionFiles unfinished(TopicPartition name, PartitionFiles.Metadata metadata) throws IOException {
         String directory = DirectoryNameTruncator.of(
-                name.topic(), "-" + name.partition() + "." + metadata.topicId() + SUFFIX + LogDirectory.NEW_SUFFIX);
+                name.topic(),
+                "-" + name.partition() + "." + metadata.topicId() + SUFFIX + LogFolderFiles.UNFINISHED_SUFFIX);
         delete(directory);
         return new PartitionFiles(store, directory);
     }

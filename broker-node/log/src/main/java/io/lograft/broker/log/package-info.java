@@ -1,7 +1,7 @@
 /**
- * The storage of partitions: segment files, their indexes, epoch histories and producer states, and the state of a
- * whole log directory. Entry classes: {@link io.lograft.broker.log.LogDirectory} opens, creates and deletes the logs
- * that lie in it; {@link io.lograft.broker.log.PartitionLog} appends, reads, truncates and flushes one.
+ * The storage of one partition: segment files, their indexes, epoch histories and producer states. The entry is {@link
+ * io.lograft.broker.log.PartitionLog}, which appends, reads, truncates and flushes a log. The package {@code
+ * log.directory} opens, creates and deletes the logs of a log directory.
  *
  * <p>A partition's log is changed by the loop that owns the partition, and by it alone. Other threads read through an
  * immutable view that each change publishes with one volatile write. The only work that leaves the loop is a

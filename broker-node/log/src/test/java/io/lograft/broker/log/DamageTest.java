@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.OffsetAndTime;

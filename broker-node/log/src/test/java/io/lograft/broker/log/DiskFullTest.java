@@ -210,8 +210,7 @@ final class DiskFullTest {
             }
             disk.crash(Loss.ALL, at);
             harness.open(900);
-            assertThat(harness.directory.checkpoints().highWatermark(LogHarness.NAME))
-                    .isEqualTo(5);
+            assertThat(harness.directory.highWatermark(LogHarness.NAME)).isEqualTo(5);
             assertThat(harness.log.logEndOffset()).isEqualTo(harness.log.flushedOffset());
         }
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.FileStore;
@@ -265,7 +267,7 @@ final class JournalLife {
             account.log = other.openPartition(account.name, CONFIG, NOW_MS);
             truncate(account, 1);
             account.log.closeCleanly();
-            directory.checkpoints().write(Map.of(account.name, checkpointOf(account)));
+            directory.writeCheckpoints(Map.of(account.name, checkpointOf(account)));
             copy(account, other.store(), store);
             account.keptBelow = keptBelow - 1;
         }
@@ -294,15 +296,15 @@ final class JournalLife {
 
     private void checkpoint() throws IOException {
         for (Account account : all) {
-            DirectoryCheckpoints.Checkpoint point = checkpointOf(account);
-            directory.checkpoints().write(Map.of(account.name, point));
+            ReplicaCheckpoint point = checkpointOf(account);
+            directory.writeCheckpoints(Map.of(account.name, point));
             account.log.recorded(point.recoveryPoint(), point.logStartOffset());
         }
     }
 
     /** The high watermark is left out, so that only the recovery point and the journal speak for the records. */
-    private static DirectoryCheckpoints.Checkpoint checkpointOf(Account account) {
-        return new DirectoryCheckpoints.Checkpoint(account.log.recoveryPoint(), 0, account.log.logStartOffset());
+    private static ReplicaCheckpoint checkpointOf(Account account) {
+        return new ReplicaCheckpoint(account.log.recoveryPoint(), 0, account.log.logStartOffset());
     }
 
     private void stopCleanly() throws IOException {

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;

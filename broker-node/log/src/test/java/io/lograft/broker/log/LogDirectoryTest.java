@@ -3,6 +3,8 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
@@ -149,7 +151,7 @@ final class LogDirectoryTest {
         for (String line : List.of("a-b 0", "a-b zero 5", "a-b 0 five", "a-b -1 5", "")) {
             CheckpointFile.replace(store, "replication-offset-checkpoint", List.of("c 1 7", line));
             try (LogDirectory directory = LogDirectory.open(store, "boot")) {
-                assertThat(directory.checkpoints().highWatermark(new TopicPartition("c", 1)))
+                assertThat(directory.highWatermark(new TopicPartition("c", 1)))
                         .as("with the line '%s'", line)
                         .isZero();
             }
@@ -225,9 +227,7 @@ final class LogDirectoryTest {
         TopicPartition sealed = new TopicPartition("sealed", 3);
         LogDirectory first = opened();
         createWithCheckpoint(first);
-        first.checkpoints()
-                .write(Map.of(
-                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(7, 0), 7, 0)));
+        first.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(7, 0), 7, 0)));
         store.crash(Loss.ALL, 0);
         boolean isDone = false;
         for (int step = 1; !isDone; step++) {
@@ -278,28 +278,22 @@ final class LogDirectoryTest {
 
     private static void createWithCheckpoint(LogDirectory directory) throws IOException {
         directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL).abandon();
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(0, 0), 0, 0)));
+        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(0, 0), 0, 0)));
     }
 
     @Test
     void aPartitionMadeAnewKnowsNothingOfTheOldOnesCheckpoints() throws IOException {
         LogDirectory directory = opened();
         PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(50, 0), 40, 30)));
+        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
         old.abandon();
         directory.deletePartition(A, ID);
         directory.createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
-        assertThat(directory.checkpoints().highWatermark(A)).isZero();
+        assertThat(directory.highWatermark(A)).isZero();
         store.crash(Loss.ALL, 0);
         LogDirectory again = opened();
         PartitionLog log = again.openPartition(A, LogHarness.SMALL, 100);
-        assertThat(again.checkpoints().highWatermark(A)).isZero();
+        assertThat(again.highWatermark(A)).isZero();
         assertThat(log.logEndOffset()).isZero();
         assertThat(log.topicId()).isEqualTo(new TopicId(5, 5));
     }
@@ -308,10 +302,7 @@ final class LogDirectoryTest {
     void aPartitionMadeAnewForgetsTheOldOnesCheckpointsForGoodThoughItIsTruncated() throws IOException {
         LogDirectory directory = opened();
         PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(2, 0), 2, 0)));
+        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 0)));
         old.abandon();
         directory.deletePartition(A, ID);
         PartitionLog log = directory.createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
@@ -320,16 +311,13 @@ final class LogDirectoryTest {
         }
         log.truncateTo(3, 1);
         store.crash(Loss.ALL, 0);
-        assertThat(opened().checkpoints().highWatermark(A)).isZero();
+        assertThat(opened().highWatermark(A)).isZero();
     }
 
     @Test
     void checkpointsHaveKafkasLayoutAndSurviveACrash() throws IOException {
         LogDirectory directory = opened();
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        A, new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(50, 0), 40, 30)));
+        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
         store.crash(Loss.ALL, 0);
         assertThat(AtomicFileIo.read(store, "recovery-point-offset-checkpoint"))
                 .asString()
@@ -341,9 +329,8 @@ final class LogDirectoryTest {
                 .asString()
                 .matches("0\n1\na-b 3 30\ncrc [0-9a-f]{8}\n");
         LogDirectory again = opened();
-        assertThat(again.checkpoints().highWatermark(A)).isEqualTo(40);
-        assertThat(again.checkpoints().highWatermark(new TopicPartition("other", 0)))
-                .isZero();
+        assertThat(again.highWatermark(A)).isEqualTo(40);
+        assertThat(again.highWatermark(new TopicPartition("other", 0))).isZero();
     }
 
     @Test

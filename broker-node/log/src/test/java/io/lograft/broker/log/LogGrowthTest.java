@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.ForwardingStore;

@@ -3,6 +3,8 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
@@ -56,10 +58,8 @@ final class LogHarness {
     }
 
     void checkpoint(long highWatermark) throws IOException {
-        DirectoryCheckpoints.RecoveryPoint point = log.recoveryPoint();
-        directory
-                .checkpoints()
-                .write(Map.of(NAME, new DirectoryCheckpoints.Checkpoint(point, highWatermark, log.logStartOffset())));
+        RecoveryPoint point = log.recoveryPoint();
+        directory.writeCheckpoints(Map.of(NAME, new ReplicaCheckpoint(point, highWatermark, log.logStartOffset())));
         log.recorded(point, log.logStartOffset());
     }
 

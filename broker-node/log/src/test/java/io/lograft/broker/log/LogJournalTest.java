@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -69,11 +71,9 @@ final class LogJournalTest {
 
         assertThat(logs.get(0).recoveryPoint().offset()).isOne();
         assertThat(logs.get(1).recoveryPoint().offset()).isEqualTo(2);
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        name(0), new DirectoryCheckpoints.Checkpoint(logs.get(0).recoveryPoint(), 2, 0),
-                        name(1), new DirectoryCheckpoints.Checkpoint(logs.get(1).recoveryPoint(), 2, 0)));
+        directory.writeCheckpoints(Map.of(
+                name(0), new ReplicaCheckpoint(logs.get(0).recoveryPoint(), 2, 0),
+                name(1), new ReplicaCheckpoint(logs.get(1).recoveryPoint(), 2, 0)));
         for (int partition = 0; partition < 2; partition++) {
             assertThat(recover(partition).epochs()).containsExactly(new EpochStart(1, 0), new EpochStart(4, 1));
         }
@@ -191,11 +191,8 @@ final class LogJournalTest {
     @Test
     void aDamagedLastBlockIsNoticedOnceACheckpointCoversIt() throws IOException {
         write(logs, "second");
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        name(0),
-                        new DirectoryCheckpoints.Checkpoint(logs.getFirst().recoveryPoint(), 2, 0)));
+        directory.writeCheckpoints(
+                Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 2, 0)));
         store.flipBit(journalName(), PAGE_BYTES + 100, 0);
 
         assertThatThrownBy(() -> recover(0))
@@ -222,11 +219,8 @@ final class LogJournalTest {
     @Test
     void aRepairKeepsWhatASegmentHoldsWithoutItsJournal() throws IOException {
         write(logs, "second");
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        name(0),
-                        new DirectoryCheckpoints.Checkpoint(logs.getFirst().recoveryPoint(), 2, 0)));
+        directory.writeCheckpoints(
+                Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 2, 0)));
         String segment = "orders-0/00000000000000000000.log";
         store.cut(segment, (int) store.sizeBytes(segment) - 1);
         store.delete(journalName());
@@ -251,11 +245,8 @@ final class LogJournalTest {
             write(logs.subList(0, 1), value);
         }
         write(logs.subList(0, 1), "fifth");
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        name(0),
-                        new DirectoryCheckpoints.Checkpoint(logs.getFirst().recoveryPoint(), 5, 0)));
+        directory.writeCheckpoints(
+                Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 5, 0)));
         store.crash(Loss.ALL, 0);
         store.flipBit(journalName(), 2 * PAGE_BYTES, 0);
         store.flipBit(journalName(), 4 * PAGE_BYTES, 0);

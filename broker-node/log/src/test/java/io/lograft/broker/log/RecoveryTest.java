@@ -3,6 +3,8 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
@@ -160,12 +162,8 @@ final class RecoveryTest {
 
     private static void checkpoint(FaultyFileStore store, long recoveryPoint, long highWatermark) throws IOException {
         LogDirectory directory = LogDirectory.open(store, LogHarness.BOOT);
-        directory
-                .checkpoints()
-                .write(java.util.Map.of(
-                        LogHarness.NAME,
-                        new DirectoryCheckpoints.Checkpoint(
-                                new DirectoryCheckpoints.RecoveryPoint(recoveryPoint, 0), highWatermark, 0)));
+        directory.writeCheckpoints(java.util.Map.of(
+                LogHarness.NAME, new ReplicaCheckpoint(new RecoveryPoint(recoveryPoint, 0), highWatermark, 0)));
         new PartitionFiles(store, DIRECTORY).deleteTruncationPoint();
         directory.close();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.RepairBatches;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;

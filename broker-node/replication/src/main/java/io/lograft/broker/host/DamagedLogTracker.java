@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.log.DamagedLogQuarantine;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;

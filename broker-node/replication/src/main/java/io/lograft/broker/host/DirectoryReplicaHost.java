@@ -11,11 +11,11 @@ import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.DamagedLogQuarantine;
-import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.KeptLogFinder;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.replica.PartitionReplica;
@@ -266,7 +266,7 @@ public final class DirectoryReplicaHost {
     private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
             requirePossibleEpoch(spec, log);
-            long highWatermark = directory.checkpoints().highWatermark(spec.name());
+            long highWatermark = directory.highWatermark(spec.name());
             long firstNumber = registry.firstFollowNumber(spec.id());
             ReplicaRuntime runtime = new ReplicaRuntime(
                     spec,
@@ -459,12 +459,11 @@ public final class DirectoryReplicaHost {
     // ---- moves between directories
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
-    CompletableFuture<DirectoryCheckpoints.Checkpoint> release(ReplicaRuntime runtime) {
+    CompletableFuture<ReplicaCheckpoint> release(ReplicaRuntime runtime) {
         return closeReplica(runtime, () -> directory.checkpoints().write());
     }
 
-    private CompletableFuture<DirectoryCheckpoints.Checkpoint> closeReplica(
-            ReplicaRuntime runtime, FileIoTask.Step then) {
+    private CompletableFuture<ReplicaCheckpoint> closeReplica(ReplicaRuntime runtime, FileIoTask.Step then) {
         return FileIoTask.supply(storage, () -> {
                     releasing.add(runtime);
                     return unregisterAndStop(runtime);
@@ -473,12 +472,11 @@ public final class DirectoryReplicaHost {
                 .thenCompose(stopped -> FileIoTask.supply(storage, () -> closeAndRecord(runtime, then)));
     }
 
-    private DirectoryCheckpoints.Checkpoint closeAndRecord(ReplicaRuntime stopped, FileIoTask.Step then)
-            throws IOException {
+    private ReplicaCheckpoint closeAndRecord(ReplicaRuntime stopped, FileIoTask.Step then) throws IOException {
         requireOpen();
         releasing.remove(stopped);
         try {
-            DirectoryCheckpoints.Checkpoint point = stopped.storage().closeLog();
+            ReplicaCheckpoint point = stopped.storage().closeLog();
             directory.checkpoints().put(stopped.topicPartition(), point);
             then.run();
             return point;
@@ -491,7 +489,7 @@ public final class DirectoryReplicaHost {
     }
 
     /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
-    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, DirectoryCheckpoints.Checkpoint point) {
+    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, ReplicaCheckpoint point) {
         return write(() -> {
             copyNames.put(id, name);
             directory.checkpoints().writeCopy(id, name, point);
@@ -606,15 +604,13 @@ public final class DirectoryReplicaHost {
 
     /** Stops every replica, flushes and closes the logs, and writes their last checkpoints. */
     public CompletableFuture<Void> closeLogs() {
-        Map<TopicPartition, DirectoryCheckpoints.Checkpoint> points = new ConcurrentHashMap<>();
+        Map<TopicPartition, ReplicaCheckpoint> points = new ConcurrentHashMap<>();
         return FileIoTask.supply(storage, () -> closeAll(points))
                 .thenCompose(Function.identity())
-                .thenCompose(closed -> FileIoTask.execute(
-                        storage, () -> directory.checkpoints().write(points)));
+                .thenCompose(closed -> FileIoTask.execute(storage, () -> directory.writeCheckpoints(points)));
     }
 
-    private CompletableFuture<Void> closeAll(Map<TopicPartition, DirectoryCheckpoints.Checkpoint> points)
-            throws IOException {
+    private CompletableFuture<Void> closeAll(Map<TopicPartition, ReplicaCheckpoint> points) throws IOException {
         requireOpen();
         List<FileIoTask.Step> closings = new ArrayList<>();
         close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
@@ -630,10 +626,10 @@ public final class DirectoryReplicaHost {
     }
 
     /** Closes a log without a running replica, and returns its checkpoint, which recovery may have changed. */
-    private DirectoryCheckpoints.Checkpoint closeIdle(PartitionLog log) throws IOException {
-        long highWatermark = directory.checkpoints().highWatermark(log.name());
+    private ReplicaCheckpoint closeIdle(PartitionLog log) throws IOException {
+        long highWatermark = directory.highWatermark(log.name());
         log.closeCleanly();
-        return new DirectoryCheckpoints.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+        return new ReplicaCheckpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
     }
 
     /** Marks a clean shutdown after {@link #closeLogs}, so that the next startup skips log recovery. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.LostReplicaFinder;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;

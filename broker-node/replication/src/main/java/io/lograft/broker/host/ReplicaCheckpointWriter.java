@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.log.DirectoryCheckpoints;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
@@ -98,7 +98,7 @@ final class ReplicaCheckpointWriter {
     }
 
     private void collect(Collection<ReplicaRuntime> runtimes, CompletableFuture<Void> done) {
-        Map<ReplicaRuntime, CompletableFuture<DirectoryCheckpoints.Checkpoint>> collected = new LinkedHashMap<>();
+        Map<ReplicaRuntime, CompletableFuture<ReplicaCheckpoint>> collected = new LinkedHashMap<>();
         for (ReplicaRuntime runtime : runtimes) {
             collected.put(runtime, runtime.storage().checkpoint());
         }
@@ -113,17 +113,16 @@ final class ReplicaCheckpointWriter {
     }
 
     private void written(
-            Map<ReplicaRuntime, CompletableFuture<DirectoryCheckpoints.Checkpoint>> collected,
-            CompletableFuture<Void> done) {
+            Map<ReplicaRuntime, CompletableFuture<ReplicaCheckpoint>> collected, CompletableFuture<Void> done) {
         // If a replica was removed meanwhile, another topic's replica may now have its name.
         collected
                 .keySet()
                 .removeIf(runtime -> replicas.get(runtime.id()) != runtime
                         || collected.get(runtime).join() == null);
-        Map<TopicPartition, DirectoryCheckpoints.Checkpoint> points = new LinkedHashMap<>();
+        Map<TopicPartition, ReplicaCheckpoint> points = new LinkedHashMap<>();
         collected.forEach((runtime, point) -> points.put(runtime.topicPartition(), point.join()));
         try {
-            directory.checkpoints().write(points);
+            directory.writeCheckpoints(points);
             collected.forEach((runtime, point) -> runtime.storage().checkpointed(point.join()));
             isCheckpointWaiting = false;
             done.complete(null);

@@ -5,7 +5,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.life.ReplicaLocation;
-import io.lograft.broker.log.DirectoryCheckpoints;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaFileCopier;
@@ -123,7 +123,7 @@ final class ReplicaDirectoryMove {
     }
 
     /** Copies the log while the replica runs (step 1). */
-    private void copy(DirectoryCheckpoints.Checkpoint before) {
+    private void copy(ReplicaCheckpoint before) {
         if (before == null) {
             ended.accept(notRunning());
             return;
@@ -154,7 +154,7 @@ final class ReplicaDirectoryMove {
     }
 
     /** Stops the replica and completes the copy (step 2). */
-    private void swap(ReplicaFileCopier copy, DirectoryCheckpoints.Checkpoint before) {
+    private void swap(ReplicaFileCopier copy, ReplicaCheckpoint before) {
         if (!isRunning() || context.isStopped()) {
             cancel(notRunning());
             return;

@@ -1,8 +1,9 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.log.DamagedLogQuarantine;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
@@ -164,7 +165,7 @@ public final class UnclaimedLogPreserver {
         }
         List<String> files = store.list(name);
         for (String file : files) {
-            if (!LogDirectory.isLeftover(file) && !store.isDirectory(name + "/" + file)) {
+            if (!LogFolderFiles.isLeftover(file) && !store.isDirectory(name + "/" + file)) {
                 storage.disk().link(name + "/" + file, kept + "/" + file);
             }
         }

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
-import io.lograft.broker.log.DirectoryCheckpoints;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.RecoveryPoint;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.DamagePlaceholder;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -217,10 +218,7 @@ final class HostedReplicasTest {
 
     private DirectoryReplicaHost recordCopyIn(HostFixture.TestDisk disk) {
         DirectoryReplicaHost host = broker.hosts.find(disk.id).orElseThrow().replicas();
-        host.recordCopy(
-                OLD.id(),
-                OLD.name(),
-                new DirectoryCheckpoints.Checkpoint(new DirectoryCheckpoints.RecoveryPoint(2, 0), 2, 1));
+        host.recordCopy(OLD.id(), OLD.name(), new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 1));
         broker.pass(0);
         return host;
     }

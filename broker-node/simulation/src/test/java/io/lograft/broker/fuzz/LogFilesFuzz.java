@@ -1,10 +1,10 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.broker.log.DirectoryCheckpoints;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
@@ -97,12 +97,8 @@ public final class LogFilesFuzz {
     }
 
     private static void checkpoint(LogDirectory directory, PartitionLog log) throws IOException {
-        directory
-                .checkpoints()
-                .write(Map.of(
-                        NAME,
-                        new DirectoryCheckpoints.Checkpoint(
-                                log.recoveryPoint(), log.logEndOffset(), log.logStartOffset())));
+        directory.writeCheckpoints(
+                Map.of(NAME, new ReplicaCheckpoint(log.recoveryPoint(), log.logEndOffset(), log.logStartOffset())));
         log.recorded(log.recoveryPoint(), log.logStartOffset());
     }
 

@@ -6,7 +6,7 @@ import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.life.ReplicaLocation;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;

@@ -5,7 +5,7 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.MetadataQuorumConfig;
 import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.app.process.ProcessIdentity;
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;

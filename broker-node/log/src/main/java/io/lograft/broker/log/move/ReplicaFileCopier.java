@@ -1,6 +1,6 @@
 package io.lograft.broker.log.move;
 
-import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.model.TopicId;
@@ -90,7 +90,7 @@ public final class ReplicaFileCopier {
             copied.clear();
         }
         List<String> files = from.list(source).stream()
-                .filter(file -> !LogDirectory.isLeftover(file))
+                .filter(file -> !LogFolderFiles.isLeftover(file))
                 .toList();
         for (String file : files) {
             if (isLog(file)) {

@@ -2,9 +2,9 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.NonOverlappingTask;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.config.JournalConfig;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.journal.JournalSpaceReclaimTask;
 import io.lograft.broker.log.journal.JournalWrite;

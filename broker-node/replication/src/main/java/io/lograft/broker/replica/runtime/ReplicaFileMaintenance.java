@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.log.DirectoryCheckpoints;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -27,7 +27,7 @@ public final class ReplicaFileMaintenance {
     private volatile boolean areFilesHeld;
     private boolean isStopped;
     /** The checkpoint that is on disk; null as long as none of this replica is. */
-    private DirectoryCheckpoints.Checkpoint recorded;
+    private ReplicaCheckpoint recorded;
 
     ReplicaFileMaintenance(
             ReplicaContext context,
@@ -114,31 +114,31 @@ public final class ReplicaFileMaintenance {
     /**
      * The next checkpoint; null where nothing has changed since the last time, or the replica has stopped. Any thread.
      */
-    public CompletableFuture<DirectoryCheckpoints.Checkpoint> checkpoint() {
-        CompletableFuture<DirectoryCheckpoints.Checkpoint> point = new CompletableFuture<>();
+    public CompletableFuture<ReplicaCheckpoint> checkpoint() {
+        CompletableFuture<ReplicaCheckpoint> point = new CompletableFuture<>();
         context.loop().execute(() -> point.complete(isStopped ? null : changedCheckpoint()));
         return point;
     }
 
     /** Returns the current checkpoint values, or null if the replica has stopped. Any thread. */
-    public CompletableFuture<DirectoryCheckpoints.Checkpoint> state() {
-        CompletableFuture<DirectoryCheckpoints.Checkpoint> point = new CompletableFuture<>();
+    public CompletableFuture<ReplicaCheckpoint> state() {
+        CompletableFuture<ReplicaCheckpoint> point = new CompletableFuture<>();
         context.loop().execute(() -> point.complete(isStopped ? null : checkpointNow()));
         return point;
     }
 
-    private DirectoryCheckpoints.Checkpoint changedCheckpoint() {
-        DirectoryCheckpoints.Checkpoint now = checkpointNow();
+    private ReplicaCheckpoint changedCheckpoint() {
+        ReplicaCheckpoint now = checkpointNow();
         return now.equals(recorded) ? null : now;
     }
 
-    private DirectoryCheckpoints.Checkpoint checkpointNow() {
+    private ReplicaCheckpoint checkpointNow() {
         long highWatermark = Math.min(replica.highWatermark(), log.flushedOffset());
-        return new DirectoryCheckpoints.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+        return new ReplicaCheckpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
     }
 
     /** The checkpoint is on disk. Any thread. */
-    public void checkpointed(DirectoryCheckpoints.Checkpoint point) {
+    public void checkpointed(ReplicaCheckpoint point) {
         context.loop().execute(() -> {
             if (isStopped) {
                 return;
@@ -153,7 +153,7 @@ public final class ReplicaFileMaintenance {
     }
 
     /** Passes the checkpointed offsets to the log, and returns true if its recorded start offset has changed. */
-    private boolean recordInLog(DirectoryCheckpoints.Checkpoint point) throws IOException {
+    private boolean recordInLog(ReplicaCheckpoint point) throws IOException {
         long before = log.recordedLogStart();
         log.recorded(point.recoveryPoint(), point.logStartOffset());
         return log.recordedLogStart() != before;
@@ -226,7 +226,7 @@ public final class ReplicaFileMaintenance {
     }
 
     /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */
-    public DirectoryCheckpoints.Checkpoint closeLog() throws IOException {
+    public ReplicaCheckpoint closeLog() throws IOException {
         flushes.rethrowFailure();
         log.closeCleanly();
         return checkpointNow();

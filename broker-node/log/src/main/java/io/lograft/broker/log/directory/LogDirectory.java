@@ -1,6 +1,11 @@
-package io.lograft.broker.log;
+package io.lograft.broker.log.directory;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.CorruptLogException;
+import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolderFiles;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.TruncatedLogArchive;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
@@ -11,7 +16,6 @@ import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.recovery.LogRecovery;
 import io.lograft.broker.log.recovery.RepairedLog;
-import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -63,8 +67,6 @@ public final class LogDirectory implements AutoCloseable {
     private static final String BOOT_ID = "boot-id";
     private static final String FAILED_BOOT_ID = "failed-boot-id";
     private static final String REPAIRED = "repaired-logs";
-
-    static final String NEW_SUFFIX = "-new";
 
     private final FileStore store;
     private final Closeable lock;
@@ -158,7 +160,7 @@ public final class LogDirectory implements AutoCloseable {
         }
         store.delete(CLEAN);
         for (String name : store.list("")) {
-            if (name.endsWith(NEW_SUFFIX) && store.isDirectory(name)) {
+            if (name.endsWith(LogFolderFiles.UNFINISHED_SUFFIX) && store.isDirectory(name)) {
                 deleteTree(name);
             }
         }
@@ -228,7 +230,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** The topic id in a partition's directory; empty if it is missing or damaged. */
     public Optional<TopicId> topicOf(TopicPartition name) throws IOException {
-        return new PartitionFiles(store, name.toString()).readMetadata().map(PartitionFiles.Metadata::topicId);
+        return new LogFolderFiles(store, name.toString()).readTopic();
     }
 
     /** Returns true if this log directory contains a partition directory, whatever its contents. */
@@ -288,8 +290,8 @@ public final class LogDirectory implements AutoCloseable {
                     store,
                     REPAIRED,
                     repaired.stream().map(TopicPartition::toString).collect(Collectors.joining("\n")));
-            PartitionFiles files = new PartitionFiles(store, name.toString());
-            LogRecovery.Archive archive = offset -> new TruncatedLogArchive(store).keepFrom(name, files, offset);
+            LogRecovery.Archive archive =
+                    offset -> new LogFolderFiles(store, name.toString()).archiveFrom(name, offset);
             return Optional.of(recovery(name).repair(damage, archive, nowMs));
         }
     }
@@ -310,21 +312,17 @@ public final class LogDirectory implements AutoCloseable {
             throws IOException {
         Check.that(!store.exists(name.toString()), name + " exists in " + store);
         // The topic id keeps the name unique among logs with the same prefix that are created concurrently.
-        String unfinished =
-                DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + "." + topicId + NEW_SUFFIX);
+        String unfinished = DirectoryNameTruncator.of(
+                name.topic(), "-" + name.partition() + "." + topicId + LogFolderFiles.UNFINISHED_SUFFIX);
         if (store.exists(unfinished)) {
             deleteTree(unfinished);
         }
-        store.createDirectory(unfinished);
-        PartitionFiles files = new PartitionFiles(store, unfinished);
-        PartitionFiles.Metadata metadata = new PartitionFiles.Metadata(topicId, mode);
-        files.writeFirstMetadata(metadata);
+        LogFolderFiles files = new LogFolderFiles(store, unfinished);
+        files.createEmpty(topicId, mode);
         // A checkpoint under this name belongs to a log that is gone.
-        boolean isNameUsed = checkpoints.mayHave(name);
-        if (isNameUsed) {
-            files.writeTruncationPoint(0);
+        if (checkpoints.mayHave(name)) {
+            files.disownCheckpoints();
         }
-        Segment.create(files, 0).close();
         store.syncDirectory(unfinished);
         store.rename(unfinished, name.toString());
         store.syncDirectory("");
@@ -358,12 +356,14 @@ public final class LogDirectory implements AutoCloseable {
         return all;
     }
 
-    /**
-     * Returns true for a leftover file, which is deleted when its partition is next opened. Another thread may be
-     * deleting it already.
-     */
-    public static boolean isLeftover(String file) {
-        return PartitionFiles.isLeftover(file);
+    /** See {@link DirectoryCheckpoints#write(Map)}. */
+    public void writeCheckpoints(Map<TopicPartition, ReplicaCheckpoint> checkpointed) throws IOException {
+        checkpoints.write(checkpointed);
+    }
+
+    /** See {@link DirectoryCheckpoints#highWatermark}. */
+    public long highWatermark(TopicPartition name) throws IOException {
+        return checkpoints.highWatermark(name);
     }
 
     public DirectoryCheckpoints checkpoints() {
@@ -443,11 +443,7 @@ public final class LogDirectory implements AutoCloseable {
                 new DamagedLogQuarantine(store).list().entrySet()) {
             if (log.getValue().equals(new PartitionId(topicId, name.partition()))
                     && DamagedLogQuarantine.Reason.of(log.getKey()) == DamagedLogQuarantine.Reason.DAMAGED
-                    && new PartitionFiles(store, log.getKey())
-                                    .readEpochs()
-                                    .orElse(EpochHistory.EMPTY)
-                                    .lastEpoch()
-                            < uncleanEpoch) {
+                    && new LogFolderFiles(store, log.getKey()).readLastEpoch() < uncleanEpoch) {
                 journals.keepFor(log.getKey());
                 kept.add(new TruncatedLogArchive(store).adopt(log.getKey(), name, topicId));
             }

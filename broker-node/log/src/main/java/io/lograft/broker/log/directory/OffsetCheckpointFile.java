@@ -1,4 +1,4 @@
-package io.lograft.broker.log;
+package io.lograft.broker.log.directory;
 
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.FileStore;

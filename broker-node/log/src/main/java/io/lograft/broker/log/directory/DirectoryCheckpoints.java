@@ -1,5 +1,6 @@
-package io.lograft.broker.log;
+package io.lograft.broker.log.directory;
 
+import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.recovery.LogCheckpoints;
@@ -19,15 +20,6 @@ import java.util.OptionalLong;
  * LogDirectory#missingPartitions}. So whatever frees a name must drop its recovery point.
  */
 public final class DirectoryCheckpoints {
-
-    /**
-     * The offset below which records and side files are on the disk, with the log's count of truncations at that time.
-     * A truncation before the point is written lowers it.
-     */
-    public record RecoveryPoint(long offset, long truncations) {}
-
-    /** The checkpointed offsets of a partition. */
-    public record Checkpoint(RecoveryPoint recoveryPoint, long highWatermark, long logStartOffset) {}
 
     private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
@@ -64,7 +56,7 @@ public final class DirectoryCheckpoints {
      */
     public long highWatermark(TopicPartition name) throws IOException {
         long checkpointed = highWatermarks.offset(name);
-        OptionalLong truncated = new PartitionFiles(store, name.toString()).readTruncationPoint();
+        OptionalLong truncated = new LogFolderFiles(store, name.toString()).readTruncationPoint();
         return Math.min(checkpointed, truncated.orElse(checkpointed));
     }
 
@@ -81,7 +73,7 @@ public final class DirectoryCheckpoints {
     }
 
     /** Buffers a checkpoint until the next write. */
-    public void put(TopicPartition name, Checkpoint checkpoint) {
+    public void put(TopicPartition name, ReplicaCheckpoint checkpoint) {
         recoveryPoints.put(name, checkpoint.recoveryPoint().offset());
         highWatermarks.put(name, checkpoint.highWatermark());
         logStarts.put(name, checkpoint.logStartOffset());
@@ -91,7 +83,7 @@ public final class DirectoryCheckpoints {
      * Writes the checkpoints of these partitions, durably; partitions not named keep their values. Afterwards each log
      * is to be told ({@link PartitionLog#recorded}).
      */
-    public void write(Map<TopicPartition, Checkpoint> partitions) throws IOException {
+    public void write(Map<TopicPartition, ReplicaCheckpoint> partitions) throws IOException {
         partitions.forEach(this::put);
         write();
     }
@@ -146,7 +138,7 @@ public final class DirectoryCheckpoints {
     }
 
     /** Writes the checkpoint of a move's complete copy, durably. It goes by the topic's id, because a name may pass to another topic. */
-    public void writeCopy(PartitionId id, TopicPartition name, Checkpoint checkpoint) throws IOException {
+    public void writeCopy(PartitionId id, TopicPartition name, ReplicaCheckpoint checkpoint) throws IOException {
         // After a rollback, a version before 0.5.0 looks for it under the name.
         write(Map.of(keyOfCopy(id), checkpoint, name, checkpoint));
     }

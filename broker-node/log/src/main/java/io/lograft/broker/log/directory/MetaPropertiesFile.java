@@ -1,6 +1,6 @@
-package io.lograft.broker.log;
+package io.lograft.broker.log.directory;
 
-import io.lograft.broker.log.LogDirectory.Identity;
+import io.lograft.broker.log.directory.LogDirectory.Identity;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FileStore;
 import java.io.IOException;

@@ -1,0 +1,61 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.model.FlushMode;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Reads and writes the files in one log's folder for its log directory, without opening the log. */
+public record LogFolderFiles(FileStore store, String folder) {
+
+    /** Ends the name of a folder that is being created. The next start deletes such a folder. */
+    public static final String UNFINISHED_SUFFIX = "-new";
+
+    /**
+     * Returns true for a leftover file, which is deleted when its log is next opened. Another thread may be deleting
+     * it already.
+     */
+    public static boolean isLeftover(String file) {
+        return PartitionFiles.isLeftover(file);
+    }
+
+    /** Creates the folder with an empty log. Its files are durable once the caller has fsynced the folder. */
+    public void createEmpty(TopicId topic, FlushMode mode) throws IOException {
+        store.createDirectory(folder);
+        files().writeFirstMetadata(new PartitionFiles.Metadata(topic, mode));
+        Segment.create(files(), 0).close();
+    }
+
+    /** Returns the topic id in {@code partition.metadata}, or empty if that file is missing or damaged. */
+    public Optional<TopicId> readTopic() throws IOException {
+        return files().readMetadata().map(PartitionFiles.Metadata::topicId);
+    }
+
+    /** Returns the last leader epoch in the log's history, or -1 if it has none. */
+    public int readLastEpoch() throws IOException {
+        return files().readEpochs().orElse(EpochHistory.EMPTY).lastEpoch();
+    }
+
+    /** Returns the offset up to which the log's checkpoints count after a truncation, or empty if they count in full. */
+    public OptionalLong readTruncationPoint() throws IOException {
+        return files().readTruncationPoint();
+    }
+
+    /** Records durably that the checkpoints written so far do not belong to this log. */
+    public void disownCheckpoints() throws IOException {
+        files().writeTruncationPoint(0);
+    }
+
+    /** Archives the segments from the one that holds an offset, durably, and returns the archive's folder. */
+    public String archiveFrom(TopicPartition name, long offset) throws IOException {
+        return new TruncatedLogArchive(store).keepFrom(name, files(), offset);
+    }
+
+    private PartitionFiles files() {
+        return new PartitionFiles(store, folder);
+    }
+}
