@@ -43,6 +43,24 @@ final class LeadershipCommandCodec {
                 stored.getLeaderEpoch());
     }
 
+    static StoredCommand.ReportMissingRecords toProto(MetadataCommand.ReportMissingRecords report) {
+        return StoredCommand.ReportMissingRecords.newBuilder()
+                .setTopicId(MetadataFieldCodec.bytes(report.partition().topic()))
+                .setPartition(report.partition().partition())
+                .setFollower(brokerRef(report.follower()))
+                .setLeaderEpoch(report.leaderEpoch())
+                .setHighWatermark(report.highWatermark())
+                .build();
+    }
+
+    static MetadataCommand.ReportMissingRecords fromProto(StoredCommand.ReportMissingRecords stored) {
+        return new MetadataCommand.ReportMissingRecords(
+                new PartitionId(topicId(stored.getTopicId()), stored.getPartition()),
+                brokerRef(stored.getFollower()),
+                stored.getLeaderEpoch(),
+                stored.getHighWatermark());
+    }
+
     static StoredCommand.ElectLeaders toProto(MetadataCommand.ElectLeaders elect) {
         StoredCommand.ElectLeaders.Builder stored =
                 StoredCommand.ElectLeaders.newBuilder().setElection(election(elect.election()));
@@ -71,6 +89,7 @@ final class LeadershipCommandCodec {
         return switch (election) {
             case PREFERRED -> StoredElection.STORED_ELECTION_PREFERRED;
             case UNCLEAN -> StoredElection.STORED_ELECTION_UNCLEAN;
+            case AFTER_WAIT -> StoredElection.STORED_ELECTION_AFTER_WAIT;
         };
     }
 
@@ -78,6 +97,7 @@ final class LeadershipCommandCodec {
         return switch (stored) {
             case STORED_ELECTION_PREFERRED -> PartitionElectionKind.PREFERRED;
             case STORED_ELECTION_UNCLEAN -> PartitionElectionKind.UNCLEAN;
+            case STORED_ELECTION_AFTER_WAIT -> PartitionElectionKind.AFTER_WAIT;
             case STORED_ELECTION_UNSPECIFIED, UNRECOGNIZED ->
                 throw new UnknownMetadataFormatException("election " + stored + " is not known to this version");
         };

@@ -122,6 +122,8 @@ public final class MetadataCommandCodec {
                         .setCount(allocate.count());
             case MetadataCommand.ElectPreferredLeaders elect ->
                 stored.getElectPreferredLeadersBuilder().setPartitionsMax(elect.partitionsMax());
+            case MetadataCommand.ReportMissingRecords report ->
+                stored.setReportMissingRecords(LeadershipCommandCodec.toProto(report));
             case MetadataCommand.HandOverLeadership handOver ->
                 stored.setHandOver(LeadershipCommandCodec.toProto(handOver));
             case MetadataCommand.ReassignPartitions reassign ->
@@ -221,6 +223,7 @@ public final class MetadataCommandCodec {
             case ELECT_PREFERRED_LEADERS ->
                 new MetadataCommand.ElectPreferredLeaders(
                         stored.getElectPreferredLeaders().getPartitionsMax());
+            case REPORT_MISSING_RECORDS -> LeadershipCommandCodec.fromProto(stored.getReportMissingRecords());
             case HAND_OVER -> LeadershipCommandCodec.fromProto(stored.getHandOver());
             case REASSIGN_PARTITIONS -> ReassignmentCodec.fromProto(stored.getReassignPartitions());
             case ELECT_LEADERS -> LeadershipCommandCodec.fromProto(stored.getElectLeaders());
@@ -292,15 +295,18 @@ public final class MetadataCommandCodec {
     }
 
     private static StoredCommand.AlterIsr.Proposal proposal(IsrProposal proposal) {
-        return StoredCommand.AlterIsr.Proposal.newBuilder()
+        StoredCommand.AlterIsr.Proposal.Builder stored = StoredCommand.AlterIsr.Proposal.newBuilder()
                 .setTopicId(MetadataFieldCodec.bytes(proposal.partition().topic()))
                 .setPartition(proposal.partition().partition())
                 .setLeader(brokerRef(proposal.leader()))
                 .setLeaderEpoch(proposal.leaderEpoch())
                 .setPartitionEpoch(proposal.partitionEpoch())
                 .addAllMembers(storedRefs(proposal.members()))
-                .setCommitMode(MetadataFieldCodec.commitMode(proposal.commitMode()))
-                .build();
+                .setCommitMode(MetadataFieldCodec.commitMode(proposal.commitMode()));
+        if (!proposal.epochGap().isEmpty()) {
+            stored.setEpochGap(MetadataFieldCodec.epochGap(proposal.epochGap()));
+        }
+        return stored.build();
     }
 
     private static IsrProposal proposal(StoredCommand.AlterIsr.Proposal stored) {
@@ -311,7 +317,8 @@ public final class MetadataCommandCodec {
                 stored.getLeaderEpoch(),
                 stored.getPartitionEpoch(),
                 brokerRefs(stored.getMembersList()),
-                MetadataFieldCodec.commitMode(stored.getCommitMode()));
+                MetadataFieldCodec.commitMode(stored.getCommitMode()),
+                MetadataFieldCodec.epochGap(stored.getEpochGap()));
     }
 
     private static Optional<TopicId> optionalTopicId(ByteString bytes) {

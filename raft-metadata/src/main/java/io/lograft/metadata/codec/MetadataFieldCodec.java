@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -13,6 +14,7 @@ import io.lograft.proto.v1.LossCause;
 import io.lograft.proto.v1.StoredBrokerAddress;
 import io.lograft.proto.v1.StoredBrokerRef;
 import io.lograft.proto.v1.StoredConfig;
+import io.lograft.proto.v1.StoredEpochGap;
 import io.lograft.proto.v1.StoredFlushMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -158,10 +160,23 @@ final class MetadataFieldCodec {
         return mode == StoredFlushMode.STORED_FLUSH_MODE_UNSPECIFIED ? FlushMode.COMMIT : flushMode(mode);
     }
 
+    static StoredEpochGap epochGap(EpochGap gap) {
+        return StoredEpochGap.newBuilder()
+                .setLastRecordEpoch(gap.lastRecordEpoch())
+                .setLeaderEpoch(gap.leaderEpoch())
+                .build();
+    }
+
+    /** An absent gap is NONE. */
+    static EpochGap epochGap(StoredEpochGap stored) {
+        return new EpochGap(stored.getLastRecordEpoch(), stored.getLeaderEpoch());
+    }
+
     static LossCause cause(LostReplica.Cause cause) {
         return switch (cause) {
             case DISK -> LossCause.LOSS_CAUSE_DISK;
             case UNFLUSHED_TAIL -> LossCause.LOSS_CAUSE_UNFLUSHED_TAIL;
+            case RESTART -> LossCause.LOSS_CAUSE_RESTART;
         };
     }
 
@@ -169,6 +184,7 @@ final class MetadataFieldCodec {
         return switch (cause) {
             case LOSS_CAUSE_DISK -> LostReplica.Cause.DISK;
             case LOSS_CAUSE_UNFLUSHED_TAIL -> LostReplica.Cause.UNFLUSHED_TAIL;
+            case LOSS_CAUSE_RESTART -> LostReplica.Cause.RESTART;
             case LOSS_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new UnknownMetadataFormatException("cause of loss " + cause + " is not known to this version");
         };

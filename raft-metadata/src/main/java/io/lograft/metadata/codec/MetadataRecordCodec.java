@@ -235,6 +235,9 @@ public final class MetadataRecordCodec {
                 .setLastUncleanEpoch(partition.lastUncleanEpoch())
                 .setIsPinned(partition.isPinned())
                 .setCommitMode(MetadataFieldCodec.commitMode(partition.commitMode()));
+        if (!partition.epochGap().isEmpty()) {
+            stored.setEpochGap(MetadataFieldCodec.epochGap(partition.epochGap()));
+        }
         for (ReplicaAssignment replica : partition.replicas()) {
             stored.addReplicasBuilder()
                     .setBrokerId(replica.broker().value())
@@ -272,7 +275,8 @@ public final class MetadataRecordCodec {
                         ? Optional.of(ReassignmentCodec.fromProto(stored.getReassignment()))
                         : Optional.empty(),
                 stored.getIsPinned(),
-                MetadataFieldCodec.commitMode(stored.getCommitMode()));
+                MetadataFieldCodec.commitMode(stored.getCommitMode()),
+                MetadataFieldCodec.epochGap(stored.getEpochGap()));
     }
 
     private static ReplicaAssignment replica(StoredRecord.Replica stored) {

@@ -14,6 +14,7 @@ import java.util.List;
  *     an earlier proposal by proposing the current ISR
  * @param commitMode the partition's next commit mode. If it is a new one, the leader has made sure that every member
  *     holds all committed records as that mode demands
+ * @param epochGap the leader's gap, if every member has its log up to the start of the leader epoch, and otherwise NONE
  */
 public record IsrProposal(
         PartitionId partition,
@@ -21,7 +22,8 @@ public record IsrProposal(
         int leaderEpoch,
         int partitionEpoch,
         List<BrokerRef> members,
-        FlushMode commitMode) {
+        FlushMode commitMode,
+        EpochGap epochGap) {
     public IsrProposal {
         members = List.copyOf(members);
     }
@@ -29,6 +31,6 @@ public record IsrProposal(
     /** Creates a proposal for a partition whose members fsync every record before it is committed. */
     public IsrProposal(
             PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {
-        this(partition, leader, leaderEpoch, partitionEpoch, members, FlushMode.COMMIT);
+        this(partition, leader, leaderEpoch, partitionEpoch, members, FlushMode.COMMIT, EpochGap.NONE);
     }
 }

@@ -457,7 +457,14 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** An operator's request for elections; each partition is decided by itself, in the order of the list. */
+    /**
+     * A follower's report that its leader lacks committed records, because the leader has told it to truncate below its
+     * high watermark.
+     */
+    record ReportMissingRecords(PartitionId partition, BrokerRef follower, int leaderEpoch, long highWatermark)
+            implements MetadataCommand {}
+
+    /** A request for elections; each partition is decided by itself, in the order of the list. */
     record ElectLeaders(List<PartitionId> partitions, PartitionElectionKind election) implements MetadataCommand {
         public ElectLeaders {
             partitions = List.copyOf(partitions);

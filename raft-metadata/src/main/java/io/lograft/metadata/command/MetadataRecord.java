@@ -230,7 +230,8 @@ public sealed interface MetadataRecord {
      *
      * @param isr the in-sync set; empty only where all its members were lost
      * @param eligible outside the in-sync set, but known to hold every committed record
-     * @param lostMembers see {@link LostMember}
+     * @param lostMembers see {@link LostMember}. The only one that may be in the ISR too is a leader that was elected for
+     *     its report, and has not confirmed an ISR yet
      * @param leader broker id, {@link #NO_LEADER} for none
      * @param leaderEpoch rises with every start of a leadership; -1 before the first
      * @param partitionEpoch rises with every change
@@ -240,6 +241,7 @@ public sealed interface MetadataRecord {
      * @param commitMode the flush mode under which the replicas may hold committed records now. Only the leader changes
      *     it, so it follows the topic's {@code flush.mode} with a delay. It is QUORUM only from when all replicas are in
      *     sync until the leader has confirmed a smaller ISR. It stays COMMIT before metadata version 8
+     * @param epochGap the newest gap that a leader has named
      */
     record PartitionRecord(
             PartitionId id,
@@ -253,7 +255,8 @@ public sealed interface MetadataRecord {
             int lastUncleanEpoch,
             Optional<Reassignment> reassignment,
             boolean isPinned,
-            FlushMode commitMode)
+            FlushMode commitMode,
+            EpochGap epochGap)
             implements MetadataRecord {
         /** The leader id of a partition without a leader. */
         public static final int NO_LEADER = -1;
@@ -289,7 +292,8 @@ public sealed interface MetadataRecord {
                     lastUncleanEpoch,
                     reassignment,
                     false,
-                    FlushMode.COMMIT);
+                    FlushMode.COMMIT,
+                    EpochGap.NONE);
         }
 
         public PartitionRecord pinned() {
@@ -305,7 +309,8 @@ public sealed interface MetadataRecord {
                     lastUncleanEpoch,
                     reassignment,
                     true,
-                    commitMode);
+                    commitMode,
+                    epochGap);
         }
 
         @Override

@@ -46,10 +46,11 @@ final class AlterIsrHandler {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
-        draft.acceptProposal(proposal.members().stream().map(BrokerRef::id).toList(), proposal.commitMode());
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        draft.acceptProposal(
+                proposal.members().stream().map(BrokerRef::id).toList(), proposal.commitMode(), proposal.epochGap());
         // A draining broker that had to stay can go now, if another is in sync.
-        choice.reconcile(topic, draft);
+        choice.reconcile(draft);
         return changes.put(proposal.partition(), draft.buildWithNewEpoch());
     }
 

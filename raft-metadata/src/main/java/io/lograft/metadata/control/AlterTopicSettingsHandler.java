@@ -61,7 +61,7 @@ public final class AlterTopicSettingsHandler {
             // A proposal of the commit mode QUORUM must not be accepted after the leader has counted page caches.
             boolean endsQuorum = topic.flushMode() == FlushMode.QUORUM && altered.flushMode() != FlushMode.QUORUM;
             if (endsQuorum || altered.effectiveMinIsr(partition) != topic.effectiveMinIsr(partition)) {
-                records.add(underNewMinimum(altered, partition).toRecord(topic.id()));
+                records.add(underNewMinimum(image, altered, partition).toRecord(topic.id()));
             }
         }
         return new MetadataCommandResult(records, reply);
@@ -93,12 +93,11 @@ public final class AlterTopicSettingsHandler {
     }
 
     /**
-     * Recomputes the eligible replicas for a new minimum ISR. An ISR that is now large enough may commit without them.
-     * If it is now too small, replicas that leave from now on are eligible. The new partition epoch invalidates
-     * proposals made under the old minimum.
+     * Returns the partition in a new partition epoch, which invalidates the proposals that were made under the old
+     * minimum. Up to metadata version 8, the eligible replicas depend on the minimum too.
      */
-    private static PartitionImage underNewMinimum(TopicImage topic, PartitionImage partition) {
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+    private static PartitionImage underNewMinimum(ClusterImage image, TopicImage topic, PartitionImage partition) {
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
         draft.changeIsr(partition.isr());
         return draft.buildWithNewEpoch();
     }

@@ -16,7 +16,6 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +76,7 @@ final class BrokerFencingHandler {
         });
     }
 
-    /** Unfences the broker, and removes the replicas that it reports as lost from the ISRs and eligible sets. */
+    /** Unfences the broker, and removes the replicas that it reports as restarted or lost from the ISRs and eligible sets. */
     static MetadataCommandResult unfence(ClusterImage image, long index, UnfenceBroker command) {
         Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
@@ -153,13 +152,14 @@ final class BrokerFencingHandler {
                 if (!hasReplicaAt(partition, ids)) {
                     continue;
                 }
-                PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+                PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
                 LostReplica lostHere = lost.get(new PartitionId(topic.id(), partition.partition()));
                 if (lostHere != null) {
-                    markLost(topic, draft, brokers.get(0), lostHere);
+                    draft.markLost(brokers.get(0).id(), lostHere);
+                    moveIfGone(draft, brokers.get(0));
                 }
                 brokers.forEach(broker -> leaveGoneDirectory(draft, broker));
-                choice.reconcile(topic, draft);
+                choice.reconcile(draft);
                 PartitionImage after = draft.build();
                 if (!after.equals(partition)) {
                     records.add(after.toRecord(topic.id()));
@@ -169,14 +169,6 @@ final class BrokerFencingHandler {
         }
         return new MetadataCommandResult(
                 records, MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(partitionsChanged)));
-    }
-
-    private static void markLost(TopicImage topic, PartitionChangeBuilder draft, BrokerImage broker, LostReplica lost) {
-        // A topic that flushes before it acknowledges has no tails to lose: whatever is missing is a disk's fault.
-        boolean hasTails = topic.flushMode() == FlushMode.OS || draft.commitMode() == FlushMode.QUORUM;
-        LostReplica.Cause cause = hasTails ? lost.cause() : LostReplica.Cause.DISK;
-        draft.markLost(broker.id(), lost, cause);
-        moveIfGone(draft, broker);
     }
 
     /**

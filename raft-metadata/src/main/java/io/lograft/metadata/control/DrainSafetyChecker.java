@@ -31,13 +31,12 @@ final class DrainSafetyChecker {
         }
         List<String> harmed = new ArrayList<>();
         int count = 0;
-        LeaderAndIsrSelector choice = new LeaderAndIsrSelector(image);
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (!partition.isr().contains(broker.id())) {
                     continue;
                 }
-                int left = othersInSync(choice, topic, partition, broker.id());
+                int left = othersInSync(image, topic, partition, broker.id());
                 if (left < topic.effectiveMinIsr(partition)) {
                     count++;
                     if (harmed.size() < NAMED_MAX) {
@@ -57,9 +56,9 @@ final class DrainSafetyChecker {
                                 + (count > harmed.size() ? ", ..." : "")));
     }
 
-    private static int othersInSync(
-            LeaderAndIsrSelector choice, TopicImage topic, PartitionImage partition, BrokerId broker) {
-        return choice.successors(new PartitionChangeBuilder(topic, partition), partition.isr(), broker)
+    private static int othersInSync(ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId broker) {
+        return new LeaderAndIsrSelector(image)
+                .successors(PartitionChangeBuilder.of(image, topic, partition), partition.isr(), broker)
                 .size();
     }
 }

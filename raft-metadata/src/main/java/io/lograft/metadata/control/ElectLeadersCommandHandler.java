@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.PartitionElectionKind;
@@ -42,7 +43,7 @@ final class ElectLeadersCommandHandler {
         String name = topic.name() + "-" + id.partition();
         return switch (election) {
             case PREFERRED -> preferred(id, name, topic, partition);
-            case UNCLEAN -> unclean(id, name, topic, partition);
+            case UNCLEAN, AFTER_WAIT -> withoutLeader(id, name, topic, partition, election);
         };
     }
 
@@ -66,17 +67,27 @@ final class ElectLeadersCommandHandler {
                                     ? "is fenced, draining or sick"
                                     : "is not in the ISR " + partition.isr()));
         }
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
         draft.electLeader(preferred);
         return changes.put(id, draft.build());
     }
 
-    private MetadataCommandReply unclean(PartitionId id, String name, TopicImage topic, PartitionImage partition) {
+    /** An operator who accepts a loss has waited long enough too, and gets a clean election if that is possible. */
+    private MetadataCommandReply withoutLeader(
+            PartitionId id, String name, TopicImage topic, PartitionImage partition, PartitionElectionKind election) {
         if (partition.hasLeader()) {
             return MetadataCommandReply.refused(
                     ErrorCode.ELECTION_NOT_NEEDED, name + " is led by broker " + partition.leader());
         }
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        if (image.supports(Feature.COMPARED_LOGS) && choice.electLongestLog(draft, true)) {
+            choice.finishReassignment(draft);
+            return changes.put(id, draft.build());
+        }
+        if (election == PartitionElectionKind.AFTER_WAIT) {
+            return MetadataCommandReply.refused(
+                    ErrorCode.NO_ELIGIBLE_LEADER, name + ": its live replicas may lack committed records");
+        }
         Optional<BrokerId> candidate = choice.bestUncleanCandidate(draft);
         if (candidate.isEmpty()) {
             return MetadataCommandReply.refused(

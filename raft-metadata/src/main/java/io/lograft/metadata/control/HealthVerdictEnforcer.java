@@ -92,7 +92,8 @@ final class HealthVerdictEnforcer {
                 corrected.lastUncleanEpoch(),
                 corrected.reassignment(),
                 corrected.isPinned(),
-                corrected.commitMode());
+                corrected.commitMode(),
+                corrected.epochGap());
     }
 
     private static Stream<PartitionId> changedPartitions(MetadataCommandResult decision) {

@@ -4,52 +4,34 @@ import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses a partition's leader and ISR in the controller, given the brokers that are currently live. An eligible
- * replica is outside the ISR, but known to have every committed record. The first matching row applies:
+ * Chooses a partition's leader and ISR in the controller, given the brokers that are currently live. The rules are the
+ * same for all flush modes. The first matching row applies:
  *
  * <pre>
  * an ISR member is live            the ISR shrinks to its live members; the leader stays if it is among them,
  *                                  and otherwise the first in assignment order leads
  * an eligible replica is live      the first in assignment order leads, alone in the ISR
- * two doubtful replicas are live,  the one with the longest log leads, alone in the ISR
- * and the commit mode is QUORUM
- * ISR and eligible set are empty   see below
+ * the {@link LogElection} has a winner     the doubtful replica with the longest log leads, alone in the ISR
  * otherwise                        no leader; the ISR is unchanged, because all its members have every
- *                                  committed record, and the first to return leads
+ *                                  committed record
  * </pre>
  *
- * <p>The first two rows leave out replicas whose broker is draining (being taken out of service) or whose disk is full,
- * unless no other is left.
+ * <p>An eligible replica has left the ISR, but has every committed record. A doubtful replica was in either set until its
+ * broker restarted. The first two rows leave out replicas whose broker is draining (being taken out of service) or whose
+ * disk is full, unless no other is left.
  *
- * <p>A doubtful replica was in sync or eligible until it lost power. With the commit mode QUORUM, at most one replica
- * had not fsynced a committed record. So at most one of two doubtful replicas lacks any, and its log is the shorter.
- *
- * <p>The ISR and the eligible set can both be empty because each former member may have lost records that
- * {@code flush.mode=os} had not flushed. The partition then waits until all these replicas are live, and elects the one
- * with the longest log. If any of them lost its disk, only an operator can elect a leader.
- *
- * <p>Logs are compared by (epoch of the last record, log end). An empty log has no such epoch. If it starts above
- * offset 0, everything below was deleted, and so had been committed. The empty log therefore ranks above a log that
- * ends below its start, and below one that ends there or later.
+ * <p>The winner of the third row stays doubtful until it confirms an ISR. Until then it can commit nothing, and gives way
+ * to a replica that returns with a better claim.
  */
 final class LeaderAndIsrSelector {
-    static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
-            .thenComparingLong(LostMember::logEndOffset)
-            .thenComparing(LostMember::broker, Comparator.reverseOrder());
-    private static final Comparator<LostMember> GREATEST_END =
-            Comparator.comparingLong(LostMember::logEndOffset).thenComparing(MOST_RECORDS);
-
     private final ClusterImage image;
 
     /** Creates a selector for an image that already has the command's changes to brokers. */
@@ -57,39 +39,56 @@ final class LeaderAndIsrSelector {
         this.image = image;
     }
 
-    /** Returns the partition with its leader and ISR updated, or the same object if nothing changes. */
-    PartitionImage reconcile(TopicImage topic, PartitionImage partition) {
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
-        reconcile(topic, draft);
-        return draft.build();
-    }
-
     /**
      * Updates the leader and ISR in the builder, and completes a reassignment whose target replicas are all in sync.
      */
-    void reconcile(TopicImage topic, PartitionChangeBuilder draft) {
-        reconcileLeaderAndIsr(topic, draft);
+    void reconcile(PartitionChangeBuilder draft) {
+        reconcileLeaderAndIsr(draft);
         finishReassignment(draft);
     }
 
-    private void reconcileLeaderAndIsr(TopicImage topic, PartitionChangeBuilder draft) {
+    private void reconcileLeaderAndIsr(PartitionChangeBuilder draft) {
         List<BrokerId> members = members(draft, draft.isr());
+        Optional<BrokerId> eligible = members(draft, draft.eligible()).stream().findFirst();
         if (!members.isEmpty()) {
-            draft.changeIsr(members);
-            if (members.stream().noneMatch(draft::isLedBy)) {
+            draft.changeIsr(draft.unconfirmedWinner()
+                    .flatMap(winner -> eligible.or(() -> longerLog(draft, winner)))
+                    .map(List::of)
+                    .orElse(members));
+            if (draft.isr().stream().noneMatch(draft::isLedBy)) {
                 draft.electLeader(draft.isr().get(0));
             }
-            return;
+        } else if (eligible.isPresent()) {
+            electAlone(draft, eligible.get());
+        } else {
+            draft.clearLeader();
+            electLongestLog(draft, false);
         }
-        Optional<BrokerId> complete =
-                members(draft, draft.eligible()).stream().findFirst().or(() -> completeDoubtfulReplica(draft));
-        if (complete.isPresent()) {
-            draft.changeIsr(List.of(complete.get()));
-            draft.electLeader(complete.get());
-            return;
-        }
-        draft.clearLeader();
-        afterPowerLoss(topic, draft).ifPresent(draft::electUncleanLeader);
+    }
+
+    /** Elects the winner of the {@link LogElection} of a partition without a leader, and returns false if it has none. */
+    boolean electLongestLog(PartitionChangeBuilder draft, boolean hasWaited) {
+        Optional<LogElection.Winner> winner = draft.compareLogs(broker -> isLive(draft, broker), hasWaited);
+        winner.ifPresent(found -> {
+            if (found.isClean()) {
+                electAlone(draft, found.broker());
+            } else {
+                draft.electUncleanLeader(found.broker());
+            }
+        });
+        return winner.isPresent();
+    }
+
+    private static void electAlone(PartitionChangeBuilder draft, BrokerId leader) {
+        draft.changeIsr(List.of(leader));
+        draft.electLeader(leader);
+    }
+
+    private Optional<BrokerId> longerLog(PartitionChangeBuilder draft, LostMember winner) {
+        return LostMember.longest(
+                        liveReports(draft).filter(LostMember::isDoubtful).toList())
+                .filter(longest -> longest.isLongerThan(winner))
+                .map(LostMember::broker);
     }
 
     /**
@@ -98,7 +97,10 @@ final class LeaderAndIsrSelector {
      */
     void finishReassignment(PartitionChangeBuilder draft) {
         List<BrokerId> target = draft.reassignment().map(Reassignment::target).orElse(List.of());
-        if (target.isEmpty() || !draft.hasLeader() || !draft.isr().containsAll(target)) {
+        if (target.isEmpty()
+                || !draft.hasLeader()
+                || !draft.isr().containsAll(target)
+                || draft.unconfirmedWinner().isPresent()) {
             return;
         }
         List<ReplicaAssignment> next = target.stream()
@@ -139,10 +141,7 @@ final class LeaderAndIsrSelector {
     Optional<BrokerId> bestUncleanCandidate(PartitionChangeBuilder draft) {
         List<BrokerId> live = members(
                 draft, draft.replicas().stream().map(ReplicaAssignment::broker).toList());
-        List<LostMember> reported = draft.lostMembers().stream()
-                .filter(member -> isLive(draft, member))
-                .toList();
-        return withLongestLog(reported)
+        return LostMember.longest(liveReports(draft).toList())
                 .map(LostMember::broker)
                 .or(() -> live.stream().findFirst());
     }
@@ -173,40 +172,11 @@ final class LeaderAndIsrSelector {
                 .isPresent();
     }
 
-    private Optional<BrokerId> completeDoubtfulReplica(PartitionChangeBuilder draft) {
-        List<LostMember> doubtful = draft.lostMembers().stream()
-                .filter(member -> member.isDoubtful() && isLive(draft, member))
-                .toList();
-        return draft.commitMode() == FlushMode.QUORUM && doubtful.size() >= 2
-                ? withLongestLog(doubtful).map(LostMember::broker)
-                : Optional.empty();
+    private Stream<LostMember> liveReports(PartitionChangeBuilder draft) {
+        return draft.lostMembers().stream().filter(member -> isLive(draft, member.broker()));
     }
 
-    private boolean isLive(PartitionChangeBuilder draft, LostMember member) {
-        return draft.replica(member.broker()).filter(this::isLive).isPresent();
-    }
-
-    private Optional<BrokerId> afterPowerLoss(TopicImage topic, PartitionChangeBuilder draft) {
-        List<LostMember> lost = draft.lostMembers();
-        if (topic.flushMode() != FlushMode.OS
-                || draft.commitMode() == FlushMode.QUORUM
-                || lost.isEmpty()
-                || !draft.isr().isEmpty()
-                || !draft.eligible().isEmpty()) {
-            return Optional.empty();
-        }
-        for (LostMember member : lost) {
-            if (!isLive(draft, member) || !member.isDoubtful()) {
-                return Optional.empty();
-            }
-        }
-        return withLongestLog(lost).map(LostMember::broker);
-    }
-
-    private static Optional<LostMember> withLongestLog(List<LostMember> members) {
-        Optional<LostMember> withRecords =
-                members.stream().filter(member -> member.lastRecordEpoch() >= 0).max(MOST_RECORDS);
-        return Stream.concat(withRecords.stream(), members.stream().filter(member -> member.lastRecordEpoch() < 0))
-                .max(GREATEST_END);
+    private boolean isLive(PartitionChangeBuilder draft, BrokerId broker) {
+        return draft.replica(broker).filter(this::isLive).isPresent();
     }
 }

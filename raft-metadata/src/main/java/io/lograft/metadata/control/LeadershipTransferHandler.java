@@ -62,7 +62,7 @@ final class LeadershipTransferHandler {
             return refusal.get();
         }
         BrokerId leader = request.leader().id();
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
         SickReplicaPolicy sick = new SickReplicaPolicy(image, partition);
         List<BrokerId> inSync = sick.fitToSucceed(choice.successors(draft, partition.isr(), leader));
         List<BrokerId> eligible = sick.fitToSucceed(choice.successors(draft, partition.eligible(), leader));

@@ -11,7 +11,6 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.util.HashSet;
 import java.util.List;
@@ -88,16 +87,13 @@ final class LogDirMetadataCommandHandler {
                     assignment,
                     "the usable directories are " + broker.directories().usable());
         }
-        boolean isCountedOn = partition.isr().contains(self)
-                || partition.eligible().contains(self)
-                || (partition.commitMode() == FlushMode.QUORUM && partition.isDoubtful(self));
-        if (isCountedOn && !broker.hasDirectory(former)) {
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        if (draft.needsDirectoryOf(self) && !broker.hasDirectory(former)) {
             return refused(
                     ErrorCode.INVALID_REQUEST,
                     assignment,
                     "its records are in directory " + former + ", which cannot be used");
         }
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
         draft.moveTo(self, target);
         if (former.isAssigned() && partition.isLedBy(self)) {
             // The replica is closed and reopened, in the new directory or the old one, so its leader epoch must end.

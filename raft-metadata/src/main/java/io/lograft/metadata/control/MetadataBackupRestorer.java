@@ -1,6 +1,7 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerDirectories;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
@@ -168,6 +169,7 @@ public final class MetadataBackupRestorer {
                 partition.lastUncleanEpoch(),
                 partition.reassignment(),
                 partition.isPinned(),
-                FlushMode.COMMIT);
+                FlushMode.COMMIT,
+                EpochGap.NONE);
     }
 }

@@ -78,6 +78,7 @@ public final class MetadataCommandDispatcher {
                 ReplicationFactorTopUpPlanner.cancelIfReplicasReduced(
                         image, ReassignmentCommandHandler.decide(image, reassign));
             case MetadataCommand.ElectLeaders elect -> ElectLeadersCommandHandler.decide(image, elect);
+            case MetadataCommand.ReportMissingRecords report -> MissingRecordsHandler.decide(image, report);
             case MetadataCommand.JudgeBroker judge -> HealthVerdictEnforcer.storeVerdicts(image, judge);
             case MetadataCommand.HealingCommand healing -> HealingCommandHandler.decide(image, healing);
         };

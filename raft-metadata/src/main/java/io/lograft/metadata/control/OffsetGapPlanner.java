@@ -62,7 +62,7 @@ public final class OffsetGapPlanner {
                 new ArrayList<>(List.of(topic.withGrowth(growth).toRecord()));
         for (PartitionImage partition : topic.partitions()) {
             if (partition.hasLeader()) {
-                PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+                PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
                 draft.electLeader(new BrokerId(partition.leader()));
                 records.add(draft.buildWithNewEpoch().toRecord(topic.id()));
             }

@@ -1,55 +1,68 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.EpochGap;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Builds the next metadata state of a partition (replicas, leader and ISR), like Kafka's class of the same name. An
  * instance builds one change, and is not thread-safe.
  *
- * <p>It maintains the invariants of every change. Broker lists are in assignment order. Replicas that leave the ISR
- * become eligible leader replicas if the ISR ends up below its minimum. An election bumps the leader epoch, and any
- * change bumps the partition epoch.
+ * <p>It maintains the invariants of every change. Broker lists are in assignment order. An election bumps the leader
+ * epoch, and any change bumps the partition epoch.
  *
- * <p>Unless the commit mode is COMMIT, a replica that leaves may be the only one that has fsynced a committed record.
- * So it stays eligible, or doubtful after a power cut, until the leader {@linkplain #acceptProposal confirms} the smaller
- * ISR. The leader commits nothing before that.
+ * <p>A replica that leaves the ISR may have the only intact copy of a committed record. So it stays eligible, or doubtful
+ * once it has restarted, until the leader {@linkplain #acceptProposal confirms} the smaller ISR. The leader commits
+ * nothing before that.
  */
-final class PartitionChangeBuilder {
-    private final TopicImage topic;
+sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
+    protected final TopicImage topic;
     private final PartitionImage before;
     /** The replicas that hold every committed record: members of both sets, before or during the change. */
-    private final Set<BrokerId> completeReplicas = new TreeSet<>();
+    protected final Set<BrokerId> completeReplicas = new TreeSet<>();
 
-    private int minimum;
+    protected int minimum;
     private List<ReplicaAssignment> replicas;
     private Optional<Reassignment> reassignment;
-    private List<BrokerId> isr;
-    private List<BrokerId> eligible;
-    private List<LostMember> lostMembers;
+    protected List<BrokerId> isr;
+    protected List<BrokerId> eligible;
+    protected List<LostMember> lostMembers;
     private int leader;
     private int leaderEpoch;
     private int lastUncleanEpoch;
     private boolean isPinned;
-    private FlushMode commitMode;
+    protected FlushMode commitMode;
+    private EpochGap epochGap;
 
-    PartitionChangeBuilder(TopicImage topic, PartitionImage before) {
+    /** Begins a change under the rules of the image's metadata version. */
+    static PartitionChangeBuilder of(ClusterImage image, TopicImage topic, PartitionImage before) {
+        return image.supports(Feature.COMPARED_LOGS)
+                ? new PartitionChangeBuilder(topic, before)
+                : new LegacyPartitionChangeBuilder(topic, before);
+    }
+
+    protected PartitionChangeBuilder(TopicImage topic, PartitionImage before) {
         this.topic = topic;
         this.before = before;
         this.minimum = topic.effectiveMinIsr(before);
@@ -65,6 +78,7 @@ final class PartitionChangeBuilder {
         this.lastUncleanEpoch = before.lastUncleanEpoch();
         this.isPinned = before.isPinned();
         this.commitMode = before.commitMode();
+        this.epochGap = before.epochGap();
     }
 
     List<ReplicaAssignment> replicas() {
@@ -106,57 +120,84 @@ final class PartitionChangeBuilder {
         return leader == broker.value();
     }
 
-    /**
-     * Returns true if an election relies on the replica's log. Unlike {@link PartitionImage#countsInElections}, this
-     * leaves out a doubtful replica in the commit mode COMMIT. That is the only mode before metadata version 8, and the
-     * commands of those versions must have the same result when they are replayed.
-     */
+    Optional<LostMember> reportOf(BrokerId broker) {
+        return lostMembers.stream()
+                .filter(member -> member.broker().equals(broker))
+                .findFirst();
+    }
+
+    /** Returns the replicas outside the ISR that an election relies on: the eligible and the doubtful ones. */
+    List<BrokerId> formerMembers() {
+        Stream<BrokerId> doubtful =
+                lostMembers.stream().filter(LostMember::isDoubtful).map(LostMember::broker);
+        return Stream.concat(eligible.stream(), doubtful.filter(broker -> !isr.contains(broker)))
+                .toList();
+    }
+
+    /** See {@link PartitionImage#countsInElections}. */
     boolean countsInElections(BrokerId broker) {
-        return isr.contains(broker)
-                || eligible.contains(broker)
-                || lostMembers.stream().anyMatch(member -> member.broker().equals(broker) && isKeptWithLeader(member));
+        return isr.contains(broker) || formerMembers().contains(broker);
+    }
+
+    /** Returns true if the broker may not give this replica another directory while its own cannot be used. */
+    boolean needsDirectoryOf(BrokerId broker) {
+        return countsInElections(broker);
     }
 
     /**
-     * Changes the in-sync set. Below the minimum the high watermark stands still, so a replica that leaves then, or
-     * left since the set fell below it, holds every committed record and is eligible; a set that is large enough may
-     * commit without them, so then none is eligible. Only the set at the end of the change counts.
+     * Returns the report for which the only ISR member was elected, as long as a former member could still turn out to
+     * have more records. A confirmation ends that time.
      */
+    Optional<LostMember> unconfirmedWinner() {
+        return formerMembers().isEmpty()
+                ? Optional.empty()
+                : isr.stream().flatMap(member -> reportOf(member).stream()).findFirst();
+    }
+
+    /** Returns the winner among the live doubtful replicas, for a partition without a live member of either set. */
+    Optional<LogElection.Winner> compareLogs(Predicate<BrokerId> isLive, boolean hasWaited) {
+        List<LostMember> reports = lostMembers.stream()
+                .filter(member -> member.isDoubtful() && isLive.test(member.broker()))
+                .toList();
+        boolean isComplete = isr.isEmpty() && formerMembers().size() == reports.size();
+        return new LogElection(reports, isComplete, commitMode).winner(hasWaited);
+    }
+
+    /** Changes the in-sync set. A replica that leaves it is eligible, unless it is still doubtful. */
     void changeIsr(Collection<BrokerId> members) {
-        Set<BrokerId> next = new TreeSet<>(members);
-        Set<BrokerId> outside = new TreeSet<>();
-        if (next.size() < minimum || keepsFormerMembers()) {
-            outside.addAll(completeReplicas);
-            outside.removeAll(next);
-        }
-        if (keepsFormerMembers()) {
-            lostMembers = lostMembers.stream()
-                    .filter(member -> !next.contains(member.broker()))
-                    .toList();
-        }
-        completeReplicas.addAll(next);
-        isr = inAssignmentOrder(next);
-        eligible = inAssignmentOrder(outside);
+        isr = inAssignmentOrder(members);
+        completeReplicas.addAll(members);
+        eligible = inAssignmentOrder(completeReplicas.stream()
+                .filter(broker -> !members.contains(broker) && reportOf(broker).isEmpty())
+                .toList());
     }
 
     /**
-     * Takes the leader's ISR and commit mode. The former members and the mode stay as they are, unless the
+     * Takes the leader's ISR. The former members, the commit mode and the epoch gap stay as they are, unless the
      * {@link IsrConfirmationPolicy} takes the proposal as a confirmation.
      */
-    void acceptProposal(Collection<BrokerId> members, FlushMode mode) {
-        boolean hasTarget =
-                reassignment.filter(move -> members.containsAll(move.target())).isPresent();
-        boolean confirms = IsrConfirmationPolicy.confirms(mode, members.size(), replicas.size(), minimum, hasTarget);
-        if (confirms && (keepsFormerMembers() || mode != FlushMode.COMMIT)) {
+    void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
+        if (confirms(members, mode)) {
             completeReplicas.retainAll(members);
             lostMembers = List.of();
             commitMode = mode;
+            epochGap = gap.isEmpty() ? epochGap : gap;
+        } else if (unconfirmedWinner().isPresent()) {
+            // A copy of the winner's log would be trusted more than the winner itself.
+            return;
         }
+        dropReports(member -> members.contains(member.broker()));
         changeIsr(members);
     }
 
-    private boolean keepsFormerMembers() {
-        return commitMode != FlushMode.COMMIT;
+    protected final boolean confirms(Collection<BrokerId> members, FlushMode mode) {
+        boolean hasTarget =
+                reassignment.filter(move -> members.containsAll(move.target())).isPresent();
+        return IsrConfirmationPolicy.confirms(mode, members.size(), replicas.size(), minimum, hasTarget);
+    }
+
+    protected final void dropReports(Predicate<LostMember> isNeedless) {
+        lostMembers = lostMembers.stream().filter(isNeedless.negate()).toList();
     }
 
     /**
@@ -181,9 +222,7 @@ final class PartitionChangeBuilder {
         minimum = topic.effectiveMinIsr(
                 next.size() - ongoing.map(change -> change.added().size()).orElse(0));
         completeReplicas.retainAll(ids);
-        lostMembers = lostMembers.stream()
-                .filter(member -> ids.contains(member.broker()))
-                .toList();
+        dropReports(member -> !ids.contains(member.broker()));
         changeIsr(isr.stream().filter(ids::contains).toList());
         leader.ifPresent(this::electLeader);
     }
@@ -198,23 +237,26 @@ final class PartitionChangeBuilder {
         }
         leader = newLeader.value();
         leaderEpoch = before.leaderEpoch() + 1;
-        lostMembers = lostMembers.stream().filter(this::isKeptWithLeader).toList();
+        dropReports(member -> !member.isDoubtful());
     }
 
-    private boolean isKeptWithLeader(LostMember member) {
-        return keepsFormerMembers() && member.isDoubtful();
-    }
-
-    /** Elects a leader that is neither in sync nor eligible. Committed records may be lost. */
+    /** Elects a leader that may lack committed records. Its log is the truth now, and no other is known to equal it. */
     void electUncleanLeader(BrokerId newLeader) {
+        completeReplicas.clear();
+        commitMode = FlushMode.COMMIT;
+        epochGap = EpochGap.NONE;
+        leadAlone(newLeader);
+    }
+
+    protected final void leadAlone(BrokerId newLeader) {
         isr = List.of(newLeader);
         eligible = List.of();
         lostMembers = List.of();
-        if (keepsFormerMembers()) {
-            // The new leader has fsynced all that is committed now, and no other replica is known to have it.
-            completeReplicas.clear();
-            commitMode = FlushMode.COMMIT;
-        }
+        beginUncleanEpoch(newLeader);
+    }
+
+    /** Starts a leader epoch in which followers give up the committed records that this ISR member lacks. */
+    void beginUncleanEpoch(BrokerId newLeader) {
         electLeader(newLeader);
         lastUncleanEpoch = leaderEpoch;
     }
@@ -229,33 +271,30 @@ final class PartitionChangeBuilder {
     }
 
     /**
-     * Removes a replica that may have lost records from the ISR and the eligible set. It is kept as a lost
-     * member, in case both sets become empty. A recorded disk loss is never downgraded by a later
-     * report.
+     * Takes a replica's report, which removes it from the ISR and the eligible set. A replica that knows of its loss does
+     * not count in elections, so its report is kept only for an unclean one.
      */
-    void markLost(BrokerId broker, LostReplica lost, LostReplica.Cause cause) {
-        boolean wasMember = isr.contains(broker) || eligible.contains(broker);
-        Optional<LostMember> former = lostMembers.stream()
-                .filter(member -> member.broker().equals(broker))
-                .findFirst();
+    void markLost(BrokerId broker, LostReplica lost) {
+        LostMember later = (epochGap.contains(lost.lastRecordEpoch()) ? lost.asLostByDisk() : lost).from(broker);
+        replaceReport(reportOf(broker).map(former -> former.updatedBy(later)).orElse(later));
+        dropReports(member -> hasLeader() && !member.isDoubtful());
+    }
+
+    protected final void replaceReport(LostMember report) {
+        BrokerId broker = report.broker();
+        if (isr.contains(broker)
+                || eligible.contains(broker)
+                || reportOf(broker).isPresent()) {
+            dropReports(member -> member.broker().equals(broker));
+            lostMembers = Stream.concat(lostMembers.stream(), Stream.of(report))
+                    .sorted(Comparator.comparing(LostMember::broker))
+                    .toList();
+        }
         isr = without(isr, broker);
         eligible = without(eligible, broker);
         completeReplicas.remove(broker);
         if (isLedBy(broker)) {
             clearLeader();
-        }
-        if (wasMember || former.isPresent()) {
-            LostReplica.Cause worst = former.map(LostMember::cause)
-                    .filter(known -> known == LostReplica.Cause.DISK)
-                    .orElse(cause);
-            List<LostMember> members = new ArrayList<>(lostMembers);
-            former.ifPresent(members::remove);
-            LostMember reported = new LostMember(broker, worst, lost.lastRecordEpoch(), lost.logEndOffset());
-            if (!hasLeader() || isKeptWithLeader(reported)) {
-                members.add(reported);
-            }
-            members.sort((left, right) -> left.broker().compareTo(right.broker()));
-            lostMembers = List.copyOf(members);
         }
     }
 
@@ -279,6 +318,8 @@ final class PartitionChangeBuilder {
     }
 
     private PartitionImage imageWithEpoch(int partitionEpoch) {
+        // A winner's report is needed only while another replica could beat it.
+        dropReports(member -> isr.contains(member.broker()) && formerMembers().isEmpty());
         return new PartitionImage(
                 before.partition(),
                 replicas,
@@ -291,10 +332,11 @@ final class PartitionChangeBuilder {
                 lastUncleanEpoch,
                 reassignment,
                 isPinned,
-                commitMode);
+                commitMode,
+                epochGap);
     }
 
-    private List<BrokerId> inAssignmentOrder(Set<BrokerId> members) {
+    protected final List<BrokerId> inAssignmentOrder(Collection<BrokerId> members) {
         return replicas.stream()
                 .map(ReplicaAssignment::broker)
                 .filter(members::contains)

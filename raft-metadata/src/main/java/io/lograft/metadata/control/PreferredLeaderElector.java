@@ -43,7 +43,7 @@ public final class PreferredLeaderElector {
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (records.size() < command.partitionsMax() && isMisplaced(image, partition)) {
-                    PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+                    PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
                     draft.electLeader(partition.replicas().get(0).broker());
                     records.add(draft.build().toRecord(topic.id()));
                 }

@@ -36,9 +36,8 @@ import java.util.Optional;
  * ({@link LeaderAndIsrSelector#reconcile}).
  *
  * <p>Cancelling drops the added replicas, and redirecting drops those of them that are not in the new target. That must
- * leave at least one replica in sync. The in-sync and eligible replicas together must not fall below the minimum ISR,
- * or below their current number if that is lower. Eligible replicas count because they also hold every committed record
- * while the ISR is below its minimum.
+ * leave at least one replica in sync. The replicas that count in elections must not fall below the minimum ISR, or below
+ * their current number if that is lower.
  */
 final class ReassignmentCommandHandler {
     private final ClusterImage image;
@@ -247,16 +246,16 @@ final class ReassignmentCommandHandler {
 
     private MetadataCommandReply assign(String name, Change change, MoveReason reason) {
         PartitionImage partition = change.partition();
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(change.topic(), partition);
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, change.topic(), partition);
         boolean dropsReplica = partition.replicaIds().stream().anyMatch(broker -> !change.isKept(broker));
         List<BrokerId> inSync = change.next().stream()
                 .filter(replica -> partition.isr().contains(replica.broker()) && choice.isLive(replica))
                 .map(ReplicaAssignment::broker)
                 .toList();
         List<BrokerId> holders = new ArrayList<>(partition.isr());
-        holders.addAll(partition.eligible());
+        holders.addAll(draft.formerMembers());
         List<BrokerId> left = new ArrayList<>(inSync);
-        partition.eligible().stream().filter(change::isKept).forEach(left::add);
+        draft.formerMembers().stream().filter(change::isKept).forEach(left::add);
         int needed = Math.min(change.topic().effectiveMinIsr(partition), holders.size());
         if (!change.isHarmless() && (inSync.isEmpty() || left.size() < needed)) {
             return MetadataCommandReply.refused(
@@ -274,7 +273,7 @@ final class ReassignmentCommandHandler {
         if (storesReasons()) {
             draft.updatePinning(reason);
         }
-        choice.reconcile(change.topic(), draft);
+        choice.reconcile(draft);
         return changes.put(change.id(), draft.build());
     }
 }

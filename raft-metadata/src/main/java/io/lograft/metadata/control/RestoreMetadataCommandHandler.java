@@ -110,7 +110,7 @@ public final class RestoreMetadataCommandHandler {
                             + "; restore the deleted one under a free name with: lograft topic restore " + name
                             + " --as NEW");
         }
-        List<MetadataRecord> records = new ArrayList<>(TopicNameExchange.moveAside(holder, otherName));
+        List<MetadataRecord> records = new ArrayList<>(TopicNameExchange.moveAside(image, holder, otherName));
         // Producers have gone on counting in the other topic, so the sequences in the restored one are outdated.
         MetadataCommandResult restored =
                 bringBack(image.apply(image.index() + 1, records), step, deleted, holder.name(), true);
@@ -133,7 +133,7 @@ public final class RestoreMetadataCommandHandler {
             TopicImage next = sealed.get()
                     .withGrowth(inNextIncarnation(image, sealed.get().growth()));
             return TopicMetadataCommandHandler.checkNewName(image, wanted)
-                    .orElseGet(() -> DeletedTopicSealer.unseal(isRenamed ? renamed(next) : next, wanted));
+                    .orElseGet(() -> DeletedTopicSealer.unseal(image, isRenamed ? renamed(next) : next, wanted));
         }
         DeletedTopicRecord kept =
                 deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, 1);

@@ -51,14 +51,18 @@ public final class RestoredReplicaAdopter {
                     .ifPresent(topic -> topic.partition(log.partition().partition())
                             .filter(partition -> acceptsAdoption(image, partition))
                             .ifPresent(partition -> records.add(
-                                    with(topic, partition, location, log).toRecord(topic.id()))));
+                                    with(image, topic, partition, location, log).toRecord(topic.id()))));
         }
         return new MetadataCommandResult(records, MetadataCommandReply.OK);
     }
 
     private static PartitionImage with(
-            TopicImage topic, PartitionImage partition, ReplicaAssignment location, LostReplica log) {
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+            ClusterImage image,
+            TopicImage topic,
+            PartitionImage partition,
+            ReplicaAssignment location,
+            LostReplica log) {
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
         if (partition.isReplica(location.broker())) {
             draft.moveTo(location.broker(), location.directory());
         } else {
@@ -73,7 +77,7 @@ public final class RestoredReplicaAdopter {
         // Only the report of a member counts in the election.
         draft.changeIsr(Stream.concat(draft.isr().stream(), Stream.of(location.broker()))
                 .toList());
-        draft.markLost(location.broker(), log, LostReplica.Cause.DISK);
+        draft.markLost(location.broker(), log.asLostByDisk());
         return draft.build();
     }
 
@@ -84,7 +88,7 @@ public final class RestoredReplicaAdopter {
     static void keepBest(LeaderAndIsrSelector choice, PartitionChangeBuilder draft) {
         draft.reassignment().filter(move -> move.added().isEmpty()).ifPresent(move -> {
             Stream<BrokerId> reported = draft.lostMembers().stream()
-                    .sorted(LeaderAndIsrSelector.MOST_RECORDS.reversed())
+                    .sorted(LostMember.MOST_RECORDS.reversed())
                     .map(LostMember::broker);
             List<BrokerId> best = Stream.concat(reported, move.target().stream())
                     .distinct()

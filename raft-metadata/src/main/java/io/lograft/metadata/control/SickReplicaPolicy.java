@@ -30,7 +30,7 @@ public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
         if (!partition.hasLeader() || partition.isr().stream().allMatch(this::isHealthy)) {
             return partition;
         }
-        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
         long healthyCount = partition.isr().stream().filter(this::isHealthy).count();
         List<BrokerId> kept = fittestFirst(partition.isr().stream())
                 .limit(Math.max(healthyCount, topic.effectiveMinIsr(partition)))

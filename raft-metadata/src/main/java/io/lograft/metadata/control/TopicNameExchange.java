@@ -84,10 +84,10 @@ public final class TopicNameExchange {
     }
 
     /** Returns the records that move the topic to its new name. */
-    static List<MetadataRecord> moveAside(TopicImage holder, String newName) {
+    static List<MetadataRecord> moveAside(ClusterImage image, TopicImage holder, String newName) {
         SortedMap<String, String> configs = new TreeMap<>(holder.configs());
         configs.put(TopicSettingTable.READ_ONLY.topicKey(), "true");
         TopicImage next = holder.withGrowth(holder.growth().inNextIncarnation());
-        return DeletedTopicSealer.renamed(RestoreMetadataCommandHandler.renamed(next), newName, configs);
+        return DeletedTopicSealer.renamed(image, RestoreMetadataCommandHandler.renamed(next), newName, configs);
     }
 }

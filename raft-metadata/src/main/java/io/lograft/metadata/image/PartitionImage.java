@@ -1,5 +1,6 @@
 package io.lograft.metadata.image;
 
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.Reassignment;
@@ -27,7 +28,8 @@ public record PartitionImage(
         int lastUncleanEpoch,
         Optional<Reassignment> reassignment,
         boolean isPinned,
-        FlushMode commitMode) {
+        FlushMode commitMode,
+        EpochGap epochGap) {
 
     /** A partition that is not pinned, and has the commit mode COMMIT. */
     public PartitionImage(
@@ -53,7 +55,8 @@ public record PartitionImage(
                 lastUncleanEpoch,
                 reassignment,
                 false,
-                FlushMode.COMMIT);
+                FlushMode.COMMIT,
+                EpochGap.NONE);
     }
 
     static PartitionImage of(PartitionRecord record) {
@@ -69,7 +72,8 @@ public record PartitionImage(
                 record.lastUncleanEpoch(),
                 record.reassignment(),
                 record.isPinned(),
-                record.commitMode());
+                record.commitMode(),
+                record.epochGap());
     }
 
     public PartitionRecord toRecord(TopicId topic) {
@@ -85,7 +89,8 @@ public record PartitionImage(
                 lastUncleanEpoch,
                 reassignment,
                 isPinned,
-                commitMode);
+                commitMode,
+                epochGap);
     }
 
     public boolean hasLeader() {
@@ -96,9 +101,16 @@ public record PartitionImage(
         return leader == broker.value();
     }
 
-    /** Returns true if the replica has reported that it may have lost records, but only ones that it had not fsynced. */
+    /** Returns true if the replica has restarted without a known loss, and an election would compare its log. */
     public boolean isDoubtful(BrokerId broker) {
         return lostMembers.stream().anyMatch(member -> member.broker().equals(broker) && member.isDoubtful());
+    }
+
+    /** Returns the doubtful replicas outside the ISR, in assignment order. */
+    public List<BrokerId> doubtful() {
+        return replicaIds().stream()
+                .filter(broker -> isDoubtful(broker) && !isr.contains(broker))
+                .toList();
     }
 
     /**

@@ -11,7 +11,8 @@ import java.util.Optional;
 /**
  * An unclean leader election, detected by comparing two metadata images so that it can be reported once. The new leader
  * was neither in the ISR nor otherwise known to have every committed record, so committed records may be lost. This
- * happens on an operator's command, or after a power loss with {@code flush.mode=os}.
+ * happens on an operator's command, after a power loss with {@code flush.mode=os}, or when a replica returns with
+ * committed records that the leader has lost.
  *
  * @param topic the topic's name
  */

@@ -42,6 +42,14 @@ public final class ReplicationSettingTable {
             .described("If the connection of a broker to the controller breaks, the broker has this long to reconnect"
                     + " before it is fenced.");
 
+    public static final Setting<Duration> ELECTION_WAIT = ROWS.broker(
+                    "leader.election.wait.ms", millis(0, Long.MAX_VALUE))
+            .byDefault(20_000)
+            .described("After all replicas of a partition have stopped, the controller waits this long for one more"
+                    + " replica than it needs, in case a disk has lost records unnoticed. A longer wait is safer, and"
+                    + " keeps the partition offline for longer if a broker does not return. The controller's value"
+                    + " applies.");
+
     public static final Setting<Boolean> RETURNS_LEADERS = ROWS.broker("auto.leader.rebalance.enable", flag())
             .byDefault(true)
             .described(

@@ -320,6 +320,7 @@ final class CodecGoldenTest {
                                 15_000))),
                 new MetadataCommand.ForgetBroker(REF),
                 new MetadataCommand.UndrainBroker(REF),
+                new MetadataCommand.ReportMissingRecords(PARTITION, REF, 7, 900),
                 new MetadataCommand.AnnounceKafkaAddresses(REF, List.of(ADDRESS)),
                 new MetadataCommand.PlaceTopic(
                         new MetadataCommand.CreateTopic(

@@ -3,6 +3,7 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -77,19 +78,27 @@ public final class MetadataInvariants {
             assertThat(replicas.subList(partition.formerReplicaCount(), replicas.size()))
                     .as(what)
                     .isEqualTo(change.added());
-            boolean isDue = partition.hasLeader() && partition.isr().containsAll(change.target());
+            boolean isDue = partition.hasLeader()
+                    && !isUnconfirmed(partition)
+                    && partition.isr().containsAll(change.target());
             assertThat(isDue).as(what).isEqualTo(isDue && isAwaited(image, partition, change));
         });
-        boolean keepsFormerMembers = partition.commitMode() != FlushMode.COMMIT;
+        boolean keepsFormerMembers =
+                image.supports(Feature.COMPARED_LOGS) || partition.commitMode() != FlushMode.COMMIT;
         if (!partition.eligible().isEmpty() && !keepsFormerMembers) {
             assertThat(partition.isr().size()).as(what).isLessThan(topic.effectiveMinIsr(partition));
         }
+        assertThat(partition.eligible()).as(what).noneMatch(partition::isDoubtful);
+        if (isUnconfirmed(partition)) {
+            assertThat(image.supports(Feature.COMPARED_LOGS)).as(what).isTrue();
+            assertThat(partition.isr()).as(what).hasSize(1);
+            assertThat(partition.eligible().size() + partition.doubtful().size())
+                    .as(what)
+                    .isPositive();
+        }
         if (partition.hasLeader()) {
             assertThat(partition.isr()).as(what).contains(new BrokerId(partition.leader()));
-            assertThat(partition.lostMembers())
-                    .as(what)
-                    .allMatch(member -> keepsFormerMembers && member.isDoubtful())
-                    .noneMatch(member -> partition.isr().contains(member.broker()));
+            assertThat(partition.lostMembers()).as(what).allMatch(member -> keepsFormerMembers && member.isDoubtful());
             for (BrokerId member : partition.isr()) {
                 assertThat(isLive(image, partition.replica(member).orElseThrow()))
                         .as(what)
@@ -102,6 +111,10 @@ public final class MetadataInvariants {
                 assertThat(couldLead && isLive(image, replica)).as(what).isFalse();
             }
         }
+    }
+
+    private static boolean isUnconfirmed(PartitionImage partition) {
+        return partition.isr().stream().anyMatch(partition::isDoubtful);
     }
 
     /** No replica is dropped while none of the target may lead, or while the target may lack an fsync. */
@@ -148,15 +161,32 @@ public final class MetadataInvariants {
         checkReplicas(what, command, image, before, after);
         if (command instanceof MetadataCommand.JudgeBroker) {
             assertThat(after.hasLeader()).as(what).isTrue();
-            assertThat(topic.isBelowMinimum(after)).as(what).isEqualTo(topic.isBelowMinimum(before));
+            assertThat(topic.isBelowMinimum(after) && !topic.isBelowMinimum(before))
+                    .as(what)
+                    .isFalse();
         }
         checkCopies(what, topic, before, after);
         boolean isSafe = !after.hasLeader()
                 || before.isr().contains(new BrokerId(after.leader()))
                 || before.eligible().contains(new BrokerId(after.leader()))
-                || (before.commitMode() == FlushMode.QUORUM && before.isDoubtful(new BrokerId(after.leader())))
+                || ((image.supports(Feature.COMPARED_LOGS) || before.commitMode() == FlushMode.QUORUM)
+                        && before.isDoubtful(new BrokerId(after.leader())))
                 || joining.contains(new BrokerId(after.leader()));
-        if (after.isUnclean() && after.leaderEpoch() != before.leaderEpoch()) {
+        boolean hasMissingRecords =
+                command instanceof MetadataCommand.ReportMissingRecords && after.leader() == before.leader();
+        if (hasMissingRecords) {
+            assertThat(after.isUnclean()).as(what).isTrue();
+        } else if (after.isUnclean()
+                && after.leaderEpoch() != before.leaderEpoch()
+                && image.supports(Feature.COMPARED_LOGS)) {
+            assertThat(after.isr()).as(what).containsExactly(new BrokerId(after.leader()));
+            assertThat(after.eligible()).as(what).isEmpty();
+            assertThat(after.lostMembers()).as(what).isEmpty();
+            // Without an operator, only unflushed tails of flush.mode=os are given up.
+            assertThat(isOperatorsChoice(command) || before.commitMode() != FlushMode.QUORUM)
+                    .as(what)
+                    .isTrue();
+        } else if (after.isUnclean() && after.leaderEpoch() != before.leaderEpoch()) {
             assertThat(before.hasLeader()).as(what).isFalse();
             assertThat(after.isr()).as(what).containsExactly(new BrokerId(after.leader()));
             assertThat(after.eligible()).as(what).isEmpty();
@@ -206,7 +236,9 @@ public final class MetadataInvariants {
                 assertThat(after.replicas()).as(what).hasSizeGreaterThanOrEqualTo(before.formerReplicaCount());
             }
             int copies = before.isr().size() + before.eligible().size();
-            assertThat(after.isr().size() + after.eligible().size())
+            assertThat(after.isr().size()
+                            + after.eligible().size()
+                            + after.doubtful().size())
                     .as(what)
                     .isGreaterThanOrEqualTo(Math.min(topic.effectiveMinIsr(after), copies));
         }

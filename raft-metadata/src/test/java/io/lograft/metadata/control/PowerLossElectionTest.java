@@ -3,10 +3,12 @@ package io.lograft.metadata.control;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
@@ -82,13 +84,16 @@ class PowerLossElectionTest {
     }
 
     @Test
-    void withQuorumOneReplicaWaitsForASecondButNotForTheThird() {
+    void withQuorumOneReplicaWaitsForASecondAndOnlyAWhileForTheThird() {
         begin(FlushMode.QUORUM);
         world.fence(1, 2, 3);
         world.start(1, tail(SHORT_END));
         assertThat(partition().hasLeader()).isFalse();
 
         world.start(2, tail(COMMITTED_END));
+
+        assertThat(partition().hasLeader()).as("before the wait has ended").isFalse();
+        world.submit(new MetadataCommand.ElectLeaders(List.of(id), PartitionElectionKind.AFTER_WAIT));
 
         assertThat(partition().isr()).isEqualTo(ids(2));
         assertThat(partition().eligible()).isEqualTo(ids(3));
@@ -188,8 +193,8 @@ class PowerLossElectionTest {
 
     private void propose(FlushMode mode, int... members) {
         IsrProposal plain = world.proposal(id, members);
-        IsrProposal proposal =
-                new IsrProposal(id, plain.leader(), plain.leaderEpoch(), plain.partitionEpoch(), plain.members(), mode);
+        IsrProposal proposal = new IsrProposal(
+                id, plain.leader(), plain.leaderEpoch(), plain.partitionEpoch(), plain.members(), mode, EpochGap.NONE);
         assertThat(world.propose(proposal).isOk()).isTrue();
     }
 

@@ -444,7 +444,8 @@ public final class BrokerNode implements AutoCloseable {
                         BrokerLivenessSettings.of(
                                 config.liveness().sessionTimeout().toMillis(),
                                 config.liveness().disconnectGrace().toMillis()),
-                        config.metadata().leaderReturn()),
+                        config.metadata().leaderReturn(),
+                        config.metadata().electionWaitMs()),
                 transport,
                 member.peers(),
                 new LocalBrokerInfo() {

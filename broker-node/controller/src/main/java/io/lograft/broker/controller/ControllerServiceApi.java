@@ -265,6 +265,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.ForgetBroker forget -> true;
             case MetadataCommand.AnnounceKafkaAddresses announce -> true;
             case MetadataCommand.ElectLeaders elect -> true;
+            case MetadataCommand.ReportMissingRecords report -> true;
             case MetadataCommand.ReassignPartitions reassign -> true;
             // Only an operator's drain is allowed here. A stopping broker uses its session.
             case MetadataCommand.DrainBroker drain -> drain.onlyIfSafe();

@@ -5,6 +5,7 @@ import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.replica.CommitModes;
+import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -64,7 +65,8 @@ final class DesiredReplicaStateFactory {
                         partition
                                 .reassignment()
                                 .filter(move -> partition.isr().containsAll(move.target()))
-                                .isPresent()));
+                                .isPresent()),
+                new ElectionState(image.supports(Feature.COMPARED_LOGS), partition.epochGap()));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)

@@ -5,6 +5,7 @@ import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends partition leaders' ISR proposals and leadership transfer requests to the controller. If a proposal is lost, its
+ * Sends the replicas' ISR proposals, leadership transfer requests and reports to the controller. If a proposal is lost, its
  * replica computes and sends it again. Thread-safe.
  */
 public final class IsrProposalSender implements ReplicaControllerPort {
@@ -45,7 +46,8 @@ public final class IsrProposalSender implements ReplicaControllerPort {
                 proposal.leaderEpoch(),
                 proposal.partitionEpoch(),
                 members,
-                proposal.commitMode())));
+                proposal.commitMode(),
+                proposal.epochGap())));
         if (!isSent) {
             LOG.info("{}: the proposal waits for a controller", name(partition));
         }
@@ -63,6 +65,24 @@ public final class IsrProposalSender implements ReplicaControllerPort {
         if (!isSent) {
             LOG.info("{}: no controller can be notified now", name(partition));
         }
+    }
+
+    @Override
+    public void reportMissingRecords(PartitionId partition, ReplicaEffect.ReportMissingRecords report) {
+        LOG.error(
+                "{}: the leader lacks committed records, and this replica keeps them: {}",
+                name(partition),
+                report.reason());
+        var unused = session.submit(new MetadataCommand.ReportMissingRecords(
+                        partition,
+                        new BrokerRef(self, session.brokerEpoch()),
+                        report.leaderEpoch(),
+                        report.highWatermark()))
+                .thenAccept(reply -> {
+                    if (!reply.isOk()) {
+                        LOG.info("{}: the controller has not taken that report: {}", name(partition), reply.message());
+                    }
+                });
     }
 
     @Override

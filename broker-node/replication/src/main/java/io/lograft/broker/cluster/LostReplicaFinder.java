@@ -2,6 +2,8 @@ package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.TopicNameExchange;
@@ -23,8 +25,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds this broker's lost replicas, meaning replicas that may lack records that they once had. It is used at startup
- * and later, and does no I/O.
+ * Finds this broker's replicas that may lack records that they once had. After a restart that is every one, because a
+ * log that has lost its end looks whole. It is used at startup and later, and does no I/O.
  *
  * <p>Each replica is searched for only in the log directory that the metadata assigns to it. When its log is not found,
  * there are three cases:
@@ -151,7 +153,7 @@ public final class LostReplicaFinder {
                             .map(ReplicaAssignment::directory)
                             .orElse(DirectoryId.UNASSIGNED);
                     loss(image, self, id, candidates(directories, named, id), isComplete)
-                            .filter(found -> !isReported(partition, self, found))
+                            .filter(found -> !isReported(image, partition, found.from(self)))
                             .ifPresent(lost::add);
                 }
             }
@@ -160,12 +162,11 @@ public final class LostReplicaFinder {
     }
 
     /** A long list is reported in parts, which ends only because each part is then left out. */
-    private static boolean isReported(PartitionImage partition, BrokerId self, LostReplica lost) {
+    private static boolean isReported(ClusterImage image, PartitionImage partition, LostMember found) {
         return partition.lostMembers().stream()
-                .anyMatch(member -> member.broker().equals(self)
-                        && member.lastRecordEpoch() == lost.lastRecordEpoch()
-                        && member.logEndOffset() == lost.logEndOffset()
-                        && (member.cause() == lost.cause() || !member.isDoubtful()));
+                .filter(known -> known.broker().equals(found.broker()))
+                .anyMatch(known -> known.updatedBy(found).equals(known)
+                        && (image.supports(Feature.COMPARED_LOGS) || !found.isLongerThan(known)));
     }
 
     /**
@@ -196,7 +197,7 @@ public final class LostReplicaFinder {
                     .anyMatch(directory -> directory.damaged().contains(id));
             boolean isForgotten = candidates.stream()
                     .allMatch(directory -> isStaleDirectory(image, self, directory.id(), directory.found()));
-            return isDamaged || isForgotten ? Optional.of(whole) : Optional.empty();
+            return isDamaged || isForgotten ? Optional.of(whole) : restarted(image, id, -1, 0);
         }
         PartitionImage partition = image.hostedPartition(id).orElseThrow();
         if (log.hasDamagedEpoch(partition.leaderEpoch())) {
@@ -212,6 +213,12 @@ public final class LostReplicaFinder {
         return hadTail && !found.tailsAreSafe()
                 ? Optional.of(
                         new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, log.lastEpoch(), log.logEndOffset()))
+                : restarted(image, id, log.lastEpoch(), log.logEndOffset());
+    }
+
+    private static Optional<LostReplica> restarted(ClusterImage image, PartitionId id, int lastEpoch, long endOffset) {
+        return image.supports(Feature.COMPARED_LOGS)
+                ? Optional.of(new LostReplica(id, LostReplica.Cause.RESTART, lastEpoch, endOffset))
                 : Optional.empty();
     }
 }

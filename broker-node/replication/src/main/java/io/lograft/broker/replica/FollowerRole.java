@@ -196,7 +196,7 @@ final class FollowerRole {
         state = State.ASKED;
         deadlineMs = nowMs + settings.lagTimeMaxMs();
         // Either the log is empty, or an unclean election has given up its records that the leader lacks.
-        followsAsEmpty = mayDiscardLog()
+        followsAsEmpty = isNeitherInSyncNorEligible()
                 && (lacksSupersededRecords || (log.hasLostProducers() && log.logStartOffset() == log.logEndOffset()));
         effects.add(new ReplicaEffect.SendFollow(
                 leader,
@@ -251,7 +251,8 @@ final class FollowerRole {
     }
 
     /**
-     * Handles the leader's response to Follow. Returns an error message if obeying it would delete committed records.
+     * Handles the leader's response to Follow. If obeying it would delete committed records, the follower tells the
+     * controller instead. Returns an error message if the controller cannot take that report.
      */
     Optional<String> following(ReplicaEvent.FollowingReceived event, long nowMs, List<ReplicaEffect> effects) {
         if (state != State.ASKED || !isCurrent(event.leaderEpoch(), event.number())) {
@@ -262,7 +263,7 @@ final class FollowerRole {
             retryFollow(nowMs, effects);
             return Optional.empty();
         }
-        if (followsAsEmpty && !mayDiscardLog()) {
+        if (followsAsEmpty && !isNeitherInSyncNorEligible()) {
             // The replica has become in sync or eligible meanwhile, based on its current log.
             retryFollow(nowMs, effects);
             return Optional.empty();
@@ -276,7 +277,7 @@ final class FollowerRole {
             retryFollow(nowMs, effects);
             return Optional.empty();
         }
-        boolean expendable = isUncleanSince() || (startsOver && isNeitherInSyncNorEligible());
+        boolean expendable = isUncleanSince() || followsAsEmpty || (startsOver && mayStartOver(event.highWatermark()));
         if (target < highWatermark.offset() && !expendable) {
             if (log.logEndOffset() < Math.min(event.tombstonesGoneBelow(), event.highWatermark())) {
                 // The leader has committed and compacted without this replica, so it has left the ISR. Its metadata
@@ -284,9 +285,16 @@ final class FollowerRole {
                 retryFollow(nowMs, effects);
                 return Optional.empty();
             }
-            return Optional.of("leader " + leader + " of epoch " + configuration.leaderEpoch() + " asks to "
+            String conflict = "leader " + leader + " of epoch " + configuration.leaderEpoch() + " asks to "
                     + (startsOver ? "start over at " : "truncate to ") + target
-                    + ", below the high watermark " + highWatermark.offset());
+                    + ", below the high watermark " + highWatermark.offset();
+            if (!configuration.election().comparesLogs()) {
+                return Optional.of(conflict);
+            }
+            effects.add(new ReplicaEffect.ReportMissingRecords(
+                    configuration.leaderEpoch(), highWatermark.offset(), conflict));
+            retryFollow(nowMs, effects);
+            return Optional.empty();
         }
         replacedHighWatermark = -1;
         if (startsOver) {
@@ -327,11 +335,12 @@ final class FollowerRole {
         return configuration.lastUncleanEpoch() > log.lastEpoch();
     }
 
-    /** With the commit mode QUORUM, a doubtful replica may be elected in a clean epoch for the log that it has reported. */
-    private boolean mayDiscardLog() {
-        return configuration.commitModes().current() == FlushMode.QUORUM
-                ? configuration.isExpendable()
-                : isNeitherInSyncNorEligible();
+    /**
+     * Returns true if no election needs this log. A doubtful replica may be elected for the log that it has reported,
+     * unless that lacks committed records.
+     */
+    private boolean mayStartOver(long committedOffset) {
+        return configuration.isExpendable() || (isNeitherInSyncNorEligible() && log.logEndOffset() < committedOffset);
     }
 
     private boolean isNeitherInSyncNorEligible() {

@@ -1,6 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.control.IsrConfirmationPolicy;
 import io.lograft.model.Backoff;
 import io.lograft.model.FlushMode;
@@ -15,24 +16,31 @@ import java.util.List;
  * controller has accepted. So the high watermark waits for the members of every proposed ISR.
  *
  * <p>A proposal also names the partition's {@linkplain CommitModes commit mode}, and confirms an ISR that the controller
- * has shrunk.
+ * has shrunk. It names the leader's {@link EpochGap} where a commit needs that.
  */
 final class IsrPolicy {
+    private record Proposal(long members, FlushMode mode, EpochGap gap) {}
+
     private final ReplicaSettings settings;
     private final ReadOnlyReplicaLog log;
     private final FollowerTracker followers;
+    private final EpochGap epochGap;
+    private final long epochStartOffset;
     private long confirmed;
     private long proposed;
     private boolean outstanding;
     private int partitionEpoch = -1;
-    private long lastWanted;
-    private FlushMode lastMode = FlushMode.COMMIT;
+    /** Null before the first one. */
+    private Proposal lastProposal;
+
     private boolean awaitsConfirmation;
     private long lastReviewMs;
     private long lastProposedMs;
     private long backoffMs;
 
-    IsrPolicy(ReplicaSettings settings, ReadOnlyReplicaLog log, FollowerTracker followers) {
+    IsrPolicy(ReplicaSettings settings, ReadOnlyReplicaLog log, FollowerTracker followers, int leaderEpoch) {
+        this.epochGap = new EpochGap(log.lastEpoch(), leaderEpoch);
+        this.epochStartOffset = log.logEndOffset();
         this.log = log;
         this.followers = followers;
         this.settings = settings;
@@ -46,8 +54,9 @@ final class IsrPolicy {
         }
         partitionEpoch = configuration.partitionEpoch();
         outstanding = false;
-        awaitsConfirmation =
-                configuration.commitModes().current() != FlushMode.COMMIT && configuration.hasCandidatesOutsideIsr();
+        awaitsConfirmation = configuration.hasCandidatesOutsideIsr()
+                && (configuration.election().comparesLogs()
+                        || configuration.commitModes().current() != FlushMode.COMMIT);
         proposed = 0;
         confirmed = 0;
         for (int i = 0; i < configuration.replicas().size(); i++) {
@@ -70,6 +79,19 @@ final class IsrPolicy {
     }
 
     /**
+     * Returns true if a log that ends at this offset would win an election against any old copy of a replica's disk, as
+     * it must before its records are committed. A record of this leader epoch ensures that. So does the leader's whole
+     * earlier log, if the epochs between the two are known to be empty.
+     */
+    boolean outranksOldCopies(long offset) {
+        ElectionState election = followers.configuration().election();
+        return offset > epochStartOffset
+                || (offset == epochStartOffset
+                        && (epochGap.isEmpty() || election.epochGap().equals(epochGap)))
+                || !election.comparesLogs();
+    }
+
+    /**
      * Returns true if a commit may do without one replica's fsync. It may not while a proposal is pending, because the
      * controller may have ended the commit mode QUORUM.
      */
@@ -81,12 +103,9 @@ final class IsrPolicy {
         return Long.bitCount(members) == followers.all().length;
     }
 
-    /**
-     * Proposes a set without the followers that lag and with those that have caught up, unless a proposal is fresh.
-     *
-     * @param neededOffset the high watermark or this epoch's first offset, whichever is greater
-     */
-    void review(long neededOffset, long nowMs, List<ReplicaEffect> effects) {
+    /** Proposes a set without the followers that lag and with those that have caught up, unless a proposal is fresh. */
+    void review(long highWatermark, long nowMs, List<ReplicaEffect> effects) {
+        long neededOffset = Math.max(highWatermark, epochStartOffset);
         FollowerProgress[] all = followers.all();
         if (outstanding && nowMs < nextDeadlineMs()) {
             return;
@@ -97,10 +116,18 @@ final class IsrPolicy {
                     all[i] == null || (isConfirmed(i) ? nowMs < leavesAtMs(all[i]) : hasCaughtUp(i, neededOffset));
             wanted |= isMember ? 1L << i : 0;
         }
+        if (followers.configuration().isUnconfirmedWinner()
+                && !mayConfirm(wanted, commitModeFor(wanted, neededOffset))) {
+            wanted = confirmed;
+        }
         FlushMode mode = commitModeFor(wanted, neededOffset);
         boolean changesMode = mode != followers.configuration().commitModes().current();
-        if (outstanding || wanted != confirmed || changesMode || (awaitsConfirmation && mayConfirm(wanted, mode))) {
-            propose(wanted, mode, nowMs, effects);
+        boolean namesGap = highWatermark < epochStartOffset
+                && !outranksOldCopies(log.logEndOffset())
+                && followers.leastPosition(wanted) >= epochStartOffset;
+        boolean confirms = (awaitsConfirmation || namesGap) && mayConfirm(wanted, mode);
+        if (outstanding || wanted != confirmed || changesMode || confirms) {
+            propose(new Proposal(wanted, mode, namesGap ? epochGap : EpochGap.NONE), nowMs, effects);
         }
     }
 
@@ -170,10 +197,10 @@ final class IsrPolicy {
      * proposing the confirmed set. An unchanged proposal is repeated with exponential backoff, so as not to add to a
      * busy controller's backlog.
      */
-    private void propose(long wanted, FlushMode mode, long nowMs, List<ReplicaEffect> effects) {
+    private void propose(Proposal proposal, long nowMs, List<ReplicaEffect> effects) {
         PartitionLeaderAndIsr configuration = followers.configuration();
         lastReviewMs = nowMs;
-        if (outstanding && wanted == lastWanted && mode == lastMode) {
+        if (outstanding && proposal.equals(lastProposal)) {
             if (nowMs < lastProposedMs + backoffMs) {
                 return;
             }
@@ -181,19 +208,22 @@ final class IsrPolicy {
         } else {
             backoffMs = settings.proposalRetryMs();
         }
-        lastWanted = wanted;
-        lastMode = mode;
+        lastProposal = proposal;
         outstanding = true;
-        proposed |= wanted;
+        proposed |= proposal.members();
         lastProposedMs = nowMs;
         List<IsrMember> members = new ArrayList<>();
         for (int i = 0; i < configuration.replicas().size(); i++) {
-            if ((wanted & (1L << i)) != 0) {
+            if ((proposal.members() & (1L << i)) != 0) {
                 PartitionLeaderAndIsr.Member member = configuration.replicas().get(i);
                 members.add(new IsrMember(member.id(), member.brokerEpoch()));
             }
         }
         effects.add(new ReplicaEffect.ProposeIsr(
-                configuration.partitionEpoch(), configuration.leaderEpoch(), List.copyOf(members), mode));
+                configuration.partitionEpoch(),
+                configuration.leaderEpoch(),
+                List.copyOf(members),
+                proposal.mode(),
+                proposal.gap()));
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica;
 
 /**
- * Tells a follower when its fsync is late. With the commit mode QUORUM, the follower then acknowledges its records
- * without waiting for the fsync, so that the leader can commit them. A healthy disk causes no such messages.
+ * Tells when an fsync is late. With the commit mode QUORUM, a follower then acknowledges its records without waiting for
+ * its fsync, and the leader commits them without that of the slowest replica. Healthy disks cause neither.
  *
  * <p>Owned by: partition loop.
  */
@@ -15,7 +15,7 @@ final class LateFlushTimer {
     private long awaitedOffset;
     private long lateAtMs = NEVER;
 
-    /** Takes the log's present offsets. The time runs from an append until a flush covers it. */
+    /** Takes the present offsets. The time runs from an append until a flush covers it. */
     void update(long logEndOffset, long flushedOffset, long nowMs) {
         if (flushedOffset >= logEndOffset) {
             lateAtMs = NEVER;

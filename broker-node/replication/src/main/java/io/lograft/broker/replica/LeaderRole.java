@@ -23,7 +23,10 @@ final class LeaderRole {
     private final int leaderEpoch;
     private final long epochStartOffset;
 
+    private final LateFlushTimer lateFlush = new LateFlushTimer();
     private PartitionLeaderAndIsr configuration;
+    /** When a commit that lacks only one fsync stops waiting for it; Long.MAX_VALUE if there is none. */
+    private long skipsFlushAtMs = Long.MAX_VALUE;
 
     LeaderRole(
             PartitionLeaderAndIsr configuration,
@@ -36,7 +39,7 @@ final class LeaderRole {
         this.settings = settings;
         this.highWatermark = highWatermark;
         this.followers = new FollowerTracker(log);
-        this.isr = new IsrPolicy(settings, log, followers);
+        this.isr = new IsrPolicy(settings, log, followers, configuration.leaderEpoch());
         this.commitWaits = new CommitWaitTracker(followers, log.logEndOffset());
         this.transferTrigger = transferTrigger;
         transferTrigger.begin(nowMs);
@@ -123,6 +126,10 @@ final class LeaderRole {
                     older ? ErrorCode.STALE_BROKER_EPOCH : ErrorCode.INELIGIBLE_REPLICA,
                     "broker epoch " + event.followerBrokerEpoch() + ", known is " + follower.brokerEpoch(),
                     effects);
+            return;
+        }
+        if (configuration.awaitsComparisonWith(event.follower())) {
+            refuseFollow(event, ErrorCode.INELIGIBLE_REPLICA, "the controller has not compared our logs yet", effects);
             return;
         }
         if (event.number() <= follower.number()) {
@@ -249,11 +256,11 @@ final class LeaderRole {
     // ---- the end of a turn
 
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
-        advanceHighWatermark(effects);
+        advanceHighWatermark(nowMs, effects);
         commitWaits.update(isr.counted(), log.logEndOffset(), nowMs);
         writes.completeDue(nowMs, effects);
         transactions.turnEnded(nowMs, effects);
-        isr.review(Math.max(highWatermark.offset(), epochStartOffset), nowMs, effects);
+        isr.review(highWatermark.offset(), nowMs, effects);
         transferTrigger.check(configuration, nowMs, effects);
         for (FollowerProgress follower : followers.all()) {
             if (follower != null) {
@@ -267,12 +274,24 @@ final class LeaderRole {
     /**
      * Advances the high watermark to the lowest position in the ISR, including members whose joining or leaving is
      * unconfirmed. Does so only while the confirmed ISR has the minimum size (P1). With the commit mode QUORUM, the
-     * replica that has flushed the least only needs to have the records.
+     * replica that has flushed the least only needs to have the records, once its fsync is late.
      */
-    private void advanceHighWatermark(List<ReplicaEffect> effects) {
+    private void advanceHighWatermark(long nowMs, List<ReplicaEffect> effects) {
+        skipsFlushAtMs = Long.MAX_VALUE;
         if (isr.mayCommit()) {
-            highWatermark.advanceTo(
-                    isr.maySkipOneFlush() ? followers.quorumPosition() : followers.leastPosition(isr.counted()));
+            long held = followers.leastPosition(isr.counted());
+            if (isr.maySkipOneFlush()) {
+                lateFlush.update(log.logEndOffset(), held, nowMs);
+                long byQuorum = followers.quorumPosition();
+                if (nowMs >= lateFlush.lateAtMs()) {
+                    held = byQuorum;
+                } else if (byQuorum > held) {
+                    skipsFlushAtMs = lateFlush.lateAtMs();
+                }
+            }
+            if (isr.outranksOldCopies(held)) {
+                highWatermark.advanceTo(held);
+            }
         }
         highWatermark.publish(effects);
     }
@@ -327,7 +346,7 @@ final class LeaderRole {
     long nextDeadlineMs() {
         long deadline = Math.min(
                 Math.min(writes.earliestDeadlineMs(), logStart.earliestDeadlineMs()),
-                transferTrigger.dueMs(configuration));
+                Math.min(transferTrigger.dueMs(configuration), skipsFlushAtMs));
         for (FollowerProgress follower : followers.all()) {
             if (follower != null && follower.isReadyToSend()) {
                 deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset(), settings));

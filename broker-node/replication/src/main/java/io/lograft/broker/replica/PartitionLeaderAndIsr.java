@@ -31,7 +31,8 @@ public record PartitionLeaderAndIsr(
         FlushMode flushMode,
         int lastUncleanEpoch,
         int renamedEpoch,
-        CommitModes commitModes) {
+        CommitModes commitModes,
+        ElectionState election) {
 
     /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
     public PartitionLeaderAndIsr(
@@ -55,7 +56,8 @@ public record PartitionLeaderAndIsr(
                 flushMode,
                 lastUncleanEpoch,
                 0,
-                CommitModes.COMMIT);
+                CommitModes.COMMIT,
+                ElectionState.LEGACY);
     }
 
     public PartitionLeaderAndIsr {
@@ -73,7 +75,7 @@ public record PartitionLeaderAndIsr(
      * @param eligible outside the in-sync set but known to hold every committed record
      * @param admissible may be let into the in-sync set: its broker is unfenced and not draining, its directory online,
      *     and it is healthy or needed
-     * @param doubtful has left both sets after a power cut, but an election may still need its log
+     * @param doubtful has restarted, and an election would compare its log. Only a new leader is in sync and doubtful
      */
     public record Member(
             BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible, boolean doubtful) {
@@ -116,6 +118,22 @@ public record PartitionLeaderAndIsr(
         return false;
     }
 
+    /**
+     * Returns true if this leader was elected for its log, and gives way if a former member turns out to have a longer one.
+     * Its ISR grows only by a confirmation, which ends that state.
+     */
+    boolean isUnconfirmedWinner() {
+        return member(self).filter(Member::doubtful).isPresent();
+    }
+
+    /** Returns true if this replica must not truncate yet, because the controller compares it once it is unfenced. */
+    boolean awaitsComparisonWith(BrokerId replica) {
+        return isUnconfirmedWinner()
+                && member(replica)
+                        .filter(other -> other.countsInElections() && !other.admissible())
+                        .isPresent();
+    }
+
     /** Returns true if the metadata names this broker, under its current registration, as the partition's leader. */
     public boolean isLeader() {
         return leader.isPresent() && leader.get().equals(self) && isCurrentIncarnation();
@@ -134,7 +152,8 @@ public record PartitionLeaderAndIsr(
                 flushMode,
                 lastUncleanEpoch,
                 renamedEpoch,
-                commitModes);
+                commitModes,
+                election);
     }
 
     /** Returns true if the local replica is assigned, but no election relies on its log. */

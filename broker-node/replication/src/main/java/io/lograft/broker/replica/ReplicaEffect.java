@@ -2,6 +2,7 @@ package io.lograft.broker.replica;
 
 import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -196,11 +197,15 @@ public sealed interface ReplicaEffect {
     record IsrMember(BrokerId id, long brokerEpoch) {}
 
     /** Propose an in-sync set and a commit mode. Whether it was accepted is read from {@link ReplicaEvent.MetadataChanged} alone. */
-    record ProposeIsr(int partitionEpoch, int leaderEpoch, List<IsrMember> members, FlushMode commitMode)
+    record ProposeIsr(
+            int partitionEpoch, int leaderEpoch, List<IsrMember> members, FlushMode commitMode, EpochGap epochGap)
             implements ToController {}
 
     /** Ask the controller to give leadership to another live member of the in-sync or the eligible set. */
     record RequestLeadershipTransfer(int leaderEpoch, String reason) implements ToController {}
+
+    /** Tell the controller that this epoch's leader lacks records below this follower's high watermark. */
+    record ReportMissingRecords(int leaderEpoch, long highWatermark, String reason) implements ToController {}
 
     /** Stop this replica and log the broken invariant. Delete nothing. */
     record FailReplica(String reason) implements ToController {}

@@ -7,6 +7,7 @@ import io.lograft.broker.cluster.LostReplicaFinder.StartupState;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
@@ -91,7 +92,19 @@ class LostReplicaFinderTest {
         List<ReplicaAssignment> replicas =
                 image.partition(IN_SYNC).orElseThrow().replicas();
         MetadataRecord partition = new MetadataRecord.PartitionRecord(
-                IN_SYNC, replicas, isr, List.of(), lost, -1, 3, 1, -1, Optional.empty(), false, FlushMode.QUORUM);
+                IN_SYNC,
+                replicas,
+                isr,
+                List.of(),
+                lost,
+                -1,
+                3,
+                1,
+                -1,
+                Optional.empty(),
+                false,
+                FlushMode.QUORUM,
+                EpochGap.NONE);
         LostReplicaFinder.Directory directory = new LostReplicaFinder.Directory(
                 DIRECTORY, new StartupState(false, LAST_UNFENCED, false), log(FlushMode.COMMIT), Set.of());
         return LostReplicaFinder.find(image.apply(21, List.of(partition)), SELF, List.of(directory), true);

@@ -233,7 +233,9 @@ final class TestCluster implements AutoCloseable {
             QuorumConfig quorum =
                     new QuorumConfig(self, voters, dir(id), "127.0.0.1", timings, QuorumConfig.Limits.STANDARD);
             ControllerSettings settings = ControllerSettings.of(
-                    BrokerLivenessSettings.of(sessionTimeoutMs, 300), new PreferredLeaderSettings(true, 5_000, 0));
+                    BrokerLivenessSettings.of(sessionTimeoutMs, 300),
+                    new PreferredLeaderSettings(true, 5_000, 0),
+                    20_000);
             node = new ControllerNode(quorum, settings, transport, peers, new Facts(), fatal::add);
             NettyServerBuilder builder = transport.server(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port == 0 ? self.grpcPort() : port));

@@ -20,9 +20,6 @@ import java.util.function.Supplier;
 
 /** Opens this package to the simulator: a broker's controller and its service, over another quorum than Raft's. */
 public final class SimulatedController implements ControllerServiceApi.NodeInfo, LocalBrokerInfo {
-    private static final ControllerSettings SETTINGS = ControllerSettings.of(
-            BrokerLivenessSettings.of(3_000, 300), new PreferredLeaderSettings(true, 2_000, 1_500));
-
     private final Optional<MetadataQuorumAccess> quorum;
     private final BrokerSession session;
     private final ControllerRuntime runtime;
@@ -37,14 +34,17 @@ public final class SimulatedController implements ControllerServiceApi.NodeInfo,
             EventLoop loop,
             Executor afterArrived,
             PeerChannels peers,
-            Optional<MetadataQuorumAccess> quorum) {
+            Optional<MetadataQuorumAccess> quorum,
+            long electionWaitMs) {
+        ControllerSettings settings = ControllerSettings.of(
+                BrokerLivenessSettings.of(3_000, 300), new PreferredLeaderSettings(true, 2_000, 1_500), electionWaitMs);
         this.quorum = quorum;
         this.session = session;
         BrokerId self = session.registration().id();
-        ControllerToBrokerProbe probe = new ControllerToBrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
+        ControllerToBrokerProbe probe = new ControllerToBrokerProbe(loop, peers, settings.probeTimeoutMs());
         MetadataQuorumClient commands = command -> quorum.orElseThrow().submit(command);
         runtime = new ControllerRuntime(
-                self, loop, SETTINGS, probe, new UnreadHeartbeatBarrier(loop, afterArrived), commands);
+                self, loop, settings, probe, new UnreadHeartbeatBarrier(loop, afterArrived), commands);
         quorum.ifPresent(runtime::quorumStarted);
         service = new ControllerServiceApi(
                 self, loop, runtime, new BrokerSessionRegistrar(runtime, loop, probe, commands), this);

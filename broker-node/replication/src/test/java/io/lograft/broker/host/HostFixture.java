@@ -303,6 +303,11 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
     }
 
     @Override
+    public void reportMissingRecords(PartitionId partition, ReplicaEffect.ReportMissingRecords report) {
+        replicaFailures.accept(report.reason());
+    }
+
+    @Override
     public void replicaFailed(PartitionId partition, String reason) {
         replicaFailures.accept(reason);
     }

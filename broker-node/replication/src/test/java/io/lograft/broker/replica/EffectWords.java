@@ -36,6 +36,7 @@ final class EffectWords {
                                 .collect(Collectors.joining());
             case ReplicaEffect.RequestLeadershipTransfer request ->
                 "controller <- hand epoch " + request.leaderEpoch() + " over: " + request.reason();
+            case ReplicaEffect.ReportMissingRecords report -> "REPORTS: " + report.reason();
             case ReplicaEffect.FailReplica failure -> "STOPS: " + failure.reason();
             default -> effect.toString();
         };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
 import io.lograft.broker.replica.ReplicaEffect.ProposeIsr;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +51,11 @@ class IsrPolicyTest {
         ProposeIsr proposal = f.only(ProposeIsr.class);
         assertThat(proposal)
                 .isEqualTo(new ProposeIsr(
-                        1, 1, List.of(new IsrMember(broker(1), 101), new IsrMember(broker(2), 102)), FlushMode.COMMIT));
+                        1,
+                        1,
+                        List.of(new IsrMember(broker(1), 101), new IsrMember(broker(2), 102)),
+                        FlushMode.COMMIT,
+                        EpochGap.NONE));
     }
 
     @Test

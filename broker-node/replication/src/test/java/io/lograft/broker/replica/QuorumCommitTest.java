@@ -11,6 +11,7 @@ import io.lograft.broker.replica.ReplicaEffect.ProposeIsr;
 import io.lograft.broker.replica.ReplicaEffect.SendAck;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimLog;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ class QuorumCommitTest {
     private int partitionEpoch;
 
     @Test
-    void aCommitDoesNotWaitForOneFollowersFsync() {
+    void aCommitWaitsForOneFollowersFsyncOnlyUntilItIsLate() {
         leadWithQuorum();
         long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
@@ -37,12 +38,15 @@ class QuorumCommitTest {
                 .isNull();
 
         f.ack(3, 1, 1, 0);
+        assertThat(f.outcome(request)).as("while the fsync is in time").isNull();
+        assertThat(f.replica.nextDeadlineMs()).isEqualTo(f.nowMs + LateFlushTimer.LATE_MS);
+        f.tickAt(f.replica.nextDeadlineMs());
 
         assertThat(f.outcome(request)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }
 
     @Test
-    void aCommitDoesNotWaitForTheLeadersFsync() {
+    void aCommitWaitsForTheLeadersFsyncOnlyUntilItIsLate() {
         leadWithQuorum();
         f.produce(1, RequiredAcks.ALL);
         f.ack(2, 1, 1, 1);
@@ -50,6 +54,8 @@ class QuorumCommitTest {
         assertThat(f.replica.highWatermark()).as("with one fsync").isZero();
 
         f.ack(3, 1, 1, 1);
+        assertThat(f.replica.highWatermark()).as("while the fsync is in time").isZero();
+        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
 
         assertThat(f.replica.highWatermark()).isEqualTo(1);
     }
@@ -61,6 +67,7 @@ class QuorumCommitTest {
         f.ack(2, 1, 1, 1);
         f.ack(3, 1, 1, 1);
 
+        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
         f.turn(new ReplicaEvent.DeletionRequested(9, 1, f.nowMs + 1_000));
         assertThat(f.log.logStartOffset()).isZero();
         f.flush();
@@ -75,6 +82,7 @@ class QuorumCommitTest {
         f.flush();
         f.ack(2, 1, 1, 0);
         f.ack(3, 1, 1, 1);
+        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
 
         configure(1, THIRD_ELIGIBLE, QUORUM, QUORUM);
         assertThat(f.seen(ProposeIsr.class)).isEmpty();
@@ -108,6 +116,7 @@ class QuorumCommitTest {
         f.produce(1, RequiredAcks.ALL);
         f.ack(2, 1, 1, 1);
         f.ack(3, 1, 1, 1);
+        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
 
         assertThat(f.replica.highWatermark()).isZero();
     }
@@ -196,6 +205,7 @@ class QuorumCommitTest {
                 COMMIT,
                 -1,
                 0,
-                new CommitModes(current, wanted, false)));
+                new CommitModes(current, wanted, false),
+                new ElectionState(true, EpochGap.NONE)));
     }
 }

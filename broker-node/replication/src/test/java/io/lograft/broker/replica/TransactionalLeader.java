@@ -77,7 +77,8 @@ final class TransactionalLeader {
                 FlushMode.COMMIT,
                 -1,
                 renamedEpoch,
-                CommitModes.COMMIT)));
+                CommitModes.COMMIT,
+                ElectionState.LEGACY)));
     }
 
     /** Sends a batch of one record, and returns the request's id. */

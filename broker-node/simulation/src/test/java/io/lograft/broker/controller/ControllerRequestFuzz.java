@@ -43,7 +43,7 @@ public final class ControllerRequestFuzz {
                 FuzzedMetadata.SELF,
                 loop,
                 ControllerSettings.of(
-                        BrokerLivenessSettings.of(9_000, 500), new PreferredLeaderSettings(true, 5_000, 0)),
+                        BrokerLivenessSettings.of(9_000, 500), new PreferredLeaderSettings(true, 5_000, 0), 20_000),
                 probe,
                 new UnreadHeartbeatBarrier(loop, Runnable::run),
                 metadata::submit);

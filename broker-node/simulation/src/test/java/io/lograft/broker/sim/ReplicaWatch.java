@@ -97,6 +97,8 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
             case ReplicaEffect.AdvanceLogStart advance -> cluster.checker().logStartMoves(this, advance.offset());
             case ReplicaEffect.SendFollow follow ->
                 cluster.tierOf(partition()).ifPresent(tier -> tier.asksToFollow(this, follow));
+            case ReplicaEffect.ReportMissingRecords report ->
+                throw Invariant.SELF_CHECK.broken(this + " has what its leader lacks: " + report.reason());
             case ReplicaEffect.FailReplica fail ->
                 throw Invariant.SELF_CHECK.broken(this + " stopped: " + fail.reason());
             default -> {}

@@ -19,12 +19,15 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.Setting;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.testing.TestSeeds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -68,6 +71,7 @@ public final class SimCluster {
     private static final int ORDINARY_RUN = 6;
 
     private static final int REPLICAS = 3;
+    private static final long SHORT_ELECTION_WAIT_MS = 1_000;
 
     private final SimWorld world;
     private final SimNetwork network;
@@ -679,6 +683,12 @@ public final class SimCluster {
 
     ScrubConfig scrub() {
         return scrub;
+    }
+
+    /** The wait is short where no disk loses records unnoticed, so that many elections go on without a spare report. */
+    long electionWaitMs() {
+        Setting<Duration> wait = ReplicationSettingTable.ELECTION_WAIT;
+        return tenant.isPresent() ? wait.read(wait.defaultText().orElseThrow()).toMillis() : SHORT_ELECTION_WAIT_MS;
     }
 
     boolean hasJournals() {

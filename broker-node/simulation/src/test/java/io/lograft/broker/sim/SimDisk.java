@@ -161,7 +161,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
     }
 
     /** Clones the disk, for {@link #putCopyBack}. */
-    void copy() {
+    public void copy() {
         oldCopy = files.copy();
     }
 
@@ -171,7 +171,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
         return epoch.find() ? Long.parseLong(epoch.group(1)) : -1;
     }
 
-    void putCopyBack() throws IOException {
+    public void putCopyBack() throws IOException {
         if (mutation == Mutation.OLD_COPY_NOT_NOTICED && files.exists(IDENTITY)) {
             AtomicFileIo.replace(oldCopy, IDENTITY, AtomicFileIo.read(files, IDENTITY));
         }

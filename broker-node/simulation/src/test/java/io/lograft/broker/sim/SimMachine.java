@@ -186,7 +186,7 @@ public final class SimMachine {
     }
 
     /** Every fsync takes this long. */
-    void slowDiskEvenly(int fsyncMs) {
+    public void slowDiskEvenly(int fsyncMs) {
         slowDisk(fsyncMs);
         fsyncMinMs = fsyncMs;
     }

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
@@ -158,7 +159,8 @@ final class SimMistakenQuorum {
                         record.lastUncleanEpoch(),
                         record.reassignment(),
                         false,
-                        FlushMode.QUORUM))
+                        FlushMode.QUORUM,
+                        EpochGap.NONE))
                 .orElse(record);
     }
 

@@ -120,7 +120,8 @@ public final class SimProcess implements SimThreads.Processor {
                 controllerLoop,
                 task -> whenSocketsAreRead(controllerLoop, task),
                 member.peers(),
-                id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
+                id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty(),
+                cluster.electionWaitMs());
         controller.judgeHealth(member.vitals()::latest, image -> HEALTH);
         services = Stream.of(
                         Stream.of(controller.service(), member.followers()),

@@ -47,6 +47,7 @@ public final class SimQuorum {
     private Set<BrokerId> avoidedSuccessors = Set.of();
 
     private UnaryOperator<MetadataCommand> distortion = UnaryOperator.identity();
+    private UnaryOperator<MetadataRecord.PartitionRecord> partitionDistortion = UnaryOperator.identity();
     private long lastIndex;
     private int term;
     private long unhealthySinceMs = Long.MAX_VALUE;
@@ -215,8 +216,13 @@ public final class SimQuorum {
     }
 
     /** Plants a mistake: each command is changed before it is carried out. */
-    void distort(UnaryOperator<MetadataCommand> mistake) {
+    public void distort(UnaryOperator<MetadataCommand> mistake) {
         distortion = mistake;
+    }
+
+    /** Plants a mistake: each decided record of a partition is changed before it is applied. */
+    public void distortPartitions(UnaryOperator<MetadataRecord.PartitionRecord> mistake) {
+        partitionDistortion = mistake;
     }
 
     /** An administrator's command; empty where there is no controller. */
@@ -229,7 +235,11 @@ public final class SimQuorum {
         MetadataCommand distorted = distortion.apply(command);
         cluster.cures().carriedOut(distorted);
         MetadataCommandResult decision = mistakes.decide(image, index, distorted);
-        List<MetadataRecord> records = decision.records();
+        List<MetadataRecord> records = decision.records().stream()
+                .map(record -> record instanceof MetadataRecord.PartitionRecord partition
+                        ? partitionDistortion.apply(partition)
+                        : record)
+                .toList();
         ClusterImage before = image;
         image = records.isEmpty() ? image : image.apply(index, records);
         world.trace(() -> "metadata " + index + ": " + command + " -> "

@@ -244,7 +244,8 @@ final class BrokerConfigBuilder {
                 values.value(QuorumSettingTable.BOOTSTRAP_ALONE),
                 timings,
                 values.value(QuorumSettingTable.SNAPSHOT_ENTRIES),
-                leaderReturn());
+                leaderReturn(),
+                values.value(ReplicationSettingTable.ELECTION_WAIT).toMillis());
     }
 
     private PreferredLeaderSettings leaderReturn() throws ConfigException {

@@ -18,6 +18,7 @@ import java.util.List;
  * @param timings the quorum's timeouts
  * @param snapshotEntries after how many entries of the Raft log a voter takes a snapshot
  * @param leaderReturn when the controller returns leaderships to their preferred replicas
+ * @param electionWaitMs how long an election among restarted replicas waits for a spare report
  */
 public record MetadataQuorumConfig(
         Path directory,
@@ -26,7 +27,8 @@ public record MetadataQuorumConfig(
         boolean foundsAlone,
         QuorumTimings timings,
         int snapshotEntries,
-        PreferredLeaderSettings leaderReturn) {
+        PreferredLeaderSettings leaderReturn,
+        long electionWaitMs) {
     /** The key of {@link #directory}, for messages about it. */
     public static final String DIRECTORY_KEY = QuorumSettingTable.METADATA_DIR.key();
 

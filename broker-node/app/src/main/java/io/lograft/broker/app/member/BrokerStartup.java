@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a broker's startup sequence. The broker recovers its logs, registers with the controller, and stores the new
- * broker epoch in each log directory. It then asks the controller to unfence it, and reports in that request which
- * replicas are damaged or outdated.
+ * broker epoch in each log directory. It then asks the controller to unfence it, and reports in that request where
+ * its logs end, and which are damaged or outdated.
  *
  * <p>A log directory that has lost data gets the new epoch only after unfencing, when the controller knows of the loss.
  * Owned by: metadata loop.
@@ -191,22 +191,29 @@ final class BrokerStartup implements MetadataImageListener {
                 .thenRun(() -> {
                     ClusterImage image = session.image();
                     List<LostReplica> lost = hosts.losses(image, self, result);
+                    int lostCount = 0;
                     for (LostReplica replica : lost) {
-                        LOG.warn(
-                                "{}: this broker's replica may be incomplete: {}",
-                                image.nameOf(replica.partition()),
-                                reason(replica));
+                        Optional<String> reason = reason(replica);
+                        if (reason.isPresent()) {
+                            lostCount++;
+                            LOG.warn(
+                                    "{}: this broker's replica may be incomplete: {}",
+                                    image.nameOf(replica.partition()),
+                                    reason.get());
+                        }
                     }
-                    LOG.info("asking to be unfenced under epoch {}, {} replicas are lost", epoch, lost.size());
+                    LOG.info("asking to be unfenced under epoch {}, {} replicas are lost", epoch, lostCount);
                     session.unfence(epoch, lost);
                 });
     }
 
-    private static String reason(LostReplica replica) {
+    private static Optional<String> reason(LostReplica replica) {
         return switch (replica.cause()) {
-            case DISK -> "it is missing, damaged or an old copy";
+            case DISK -> Optional.of("it is missing, damaged or an old copy");
             case UNFLUSHED_TAIL ->
-                "records that were not fsynced before the last stop may be lost; it ends at " + replica.logEndOffset();
+                Optional.of("records that were not fsynced before the last stop may be lost; it ends at "
+                        + replica.logEndOffset());
+            case RESTART -> Optional.empty();
         };
     }
 

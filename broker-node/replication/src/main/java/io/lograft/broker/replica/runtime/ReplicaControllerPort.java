@@ -15,6 +15,9 @@ public interface ReplicaControllerPort {
     /** Asks that another replica lead. */
     void requestLeadershipTransfer(PartitionId partition, ReplicaEffect.RequestLeadershipTransfer request);
 
+    /** Reports that the leader lacks committed records. The follower repeats this until the leader epoch changes. */
+    void reportMissingRecords(PartitionId partition, ReplicaEffect.ReportMissingRecords report);
+
     /**
      * Reports that a local replica has stopped permanently. The controller is not notified: a leader has already
      * requested a leadership transfer, and a follower's leader will remove it from the ISR.

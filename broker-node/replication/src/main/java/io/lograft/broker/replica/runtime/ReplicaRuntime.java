@@ -451,6 +451,7 @@ public final class ReplicaRuntime {
         switch (effect) {
             case ReplicaEffect.ProposeIsr proposal -> proposals.proposeIsr(id(), proposal);
             case ReplicaEffect.RequestLeadershipTransfer request -> proposals.requestLeadershipTransfer(id(), request);
+            case ReplicaEffect.ReportMissingRecords report -> proposals.reportMissingRecords(id(), report);
             case ReplicaEffect.FailReplica failure -> {
                 LOG.error("{}: this replica stops, an invariant is broken: {}", name, failure.reason());
                 hasFailed = true;

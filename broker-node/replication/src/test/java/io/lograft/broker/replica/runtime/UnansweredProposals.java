@@ -21,6 +21,11 @@ public record UnansweredProposals(Consumer<String> failures) implements ReplicaC
     public void requestLeadershipTransfer(PartitionId partition, ReplicaEffect.RequestLeadershipTransfer request) {}
 
     @Override
+    public void reportMissingRecords(PartitionId partition, ReplicaEffect.ReportMissingRecords report) {
+        failures.accept(report.reason());
+    }
+
+    @Override
     public void replicaFailed(PartitionId partition, String reason) {
         failures.accept(reason);
     }

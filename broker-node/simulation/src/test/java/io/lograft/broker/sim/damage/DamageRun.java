@@ -1,5 +1,7 @@
 package io.lograft.broker.sim.damage;
 
+import static io.lograft.broker.sim.damage.HealingWait.unless;
+
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.host.repair.GiveUpRequest;
 import io.lograft.broker.log.damage.DamagedRange;
@@ -22,11 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** One run: under load, all replicas are damaged at once, and brokers die during the repair. One of the {@link Ending}s follows. */
 final class DamageRun {
-    private static final long LIMIT_MS = 180_000;
     private static final int GIVE_UP_ATTEMPTS = 5;
 
     /** What happens after the replicas have healed. */
@@ -46,6 +46,7 @@ final class DamageRun {
     private final Writers writers;
     private final CheckedReader reader;
     private final ReplicaAudit audit;
+    private final HealingWait healing;
     /** The disks whose replicas may lose their end or identity. */
     private final Set<ObservedDisk> doubtful = new LinkedHashSet<>();
 
@@ -58,6 +59,7 @@ final class DamageRun {
         writers = new Writers(cluster, workload);
         reader = new CheckedReader(cluster);
         audit = new ReplicaAudit(cluster);
+        healing = new HealingWait(cluster, writers, reader);
     }
 
     /** Returns the digest of the run. Throws {@link SimulationFailure} if a check fails. */
@@ -84,7 +86,7 @@ final class DamageRun {
         writers.resume();
         switch (ending) {
             case SECOND_ROUND -> {
-                pass(2_000);
+                cluster.pass(2_000);
                 damageAndHeal(injector);
             }
             case LOST_RANGE -> loseRange(injector);
@@ -95,15 +97,15 @@ final class DamageRun {
     /** Fills several segments in several leader epochs. */
     private void writeHistory() {
         writers.resume();
-        pass(world.between(1_000, 3_000));
+        cluster.pass(world.between(1_000, 3_000));
         restart(cluster.leader(DamagedCluster.EVENTS).orElseThrow().process().machine());
-        pass(world.between(3_000, 5_000));
+        cluster.pass(world.between(3_000, 5_000));
         if (!workload.compacts() && world.chance(0.3)) {
             long before = world.between(1, (int) cluster.committed().end() / 3);
             writers.forget(0, before);
             cluster.deleteRecords(before);
         }
-        pass(2_000);
+        cluster.pass(2_000);
     }
 
     // ---- damage that heals
@@ -118,18 +120,18 @@ final class DamageRun {
         }
         cluster.disks().forEach(disk -> disk.machine().healDisk());
         cluster.disks().forEach(disk -> disk.machine().start());
-        pass(2_000);
+        cluster.pass(2_000);
         audit.requireCopies();
         writers.pause();
-        awaitWhole();
+        healing.awaitWhole();
         // Damage to a side file may stay unnoticed until the next start.
         doubtful.forEach(disk -> restart(disk.machine()));
-        verifyAtRest();
+        healing.verifyAtRest();
         cluster.disks().forEach(disk -> disk.machine().losePower());
         // Intact segments tell their leader epochs, so now all replicas may lose that file.
         cluster.disks().forEach(disk -> injector.strikeFile(disk, "leader-epoch-checkpoint"));
         cluster.disks().forEach(disk -> disk.machine().start());
-        verifyAtRest();
+        healing.verifyAtRest();
     }
 
     /** Damages each disk while its broker runs, or after a clean stop, a kill or a power cut. */
@@ -141,7 +143,7 @@ final class DamageRun {
                 .filter(disk -> !stopping.contains(disk))
                 .toList();
         stopping.forEach(disk -> disk.machine().process().stop(200));
-        for (long limitMs = world.nowMs() + LIMIT_MS; !stopping.isEmpty(); pass(10)) {
+        for (long limitMs = world.nowMs() + HealingWait.LIMIT_MS; !stopping.isEmpty(); cluster.pass(10)) {
             if (world.nowMs() > limitMs) {
                 throw new SimulationFailure(stopping + " do not stop");
             }
@@ -163,11 +165,11 @@ final class DamageRun {
         long limitMs = world.nowMs() + world.between(100, 2_500);
         while (world.nowMs() < limitMs
                 && disk.paths(DamagedCluster.EVENTS_NAME).stream().noneMatch(path -> path.contains(".rebuilt"))) {
-            pass(5);
+            cluster.pass(5);
         }
         if (world.chance(0.5)) {
             disk.disk().losePowerSoon();
-            pass(100);
+            cluster.pass(100);
         } else {
             kill(disk.machine());
         }
@@ -184,12 +186,12 @@ final class DamageRun {
             setUploadsDisabled("true");
         }
         long from = cluster.committed().end();
-        pass(2_000);
+        cluster.pass(2_000);
         List<SimBatch> candidates = cluster.committed().batches().stream()
                 .filter(batch -> batch.header().baseOffset() >= from)
                 .toList();
         writers.forget(from, cluster.committed().end());
-        pass(3_000);
+        cluster.pass(3_000);
         List<SimBatch> alike = candidates.stream()
                 .filter(batch -> hasSameBoundsEverywhere(batch.header().baseOffset()))
                 .toList();
@@ -199,12 +201,12 @@ final class DamageRun {
         BitSet lost = destroy(cluster.anyOf(alike).header().baseOffset());
         DamagedRange range = new DamagedRange(lost.nextSetBit(0), lost.length());
         SimMachine replaced = cluster.anyOf(cluster.replicaDisks()).machine();
-        await(Invariant.DAMAGE_HEALS, () -> audit.flaw(lost));
+        healing.await(Invariant.DAMAGE_HEALS, () -> audit.flaw(lost));
         replaced.crash();
         replaced.storage().disks().getFirst().wipe();
         replaced.start();
-        pass(1_000);
-        await(Invariant.LOSS_STOPS_NOTHING, () -> audit.flaw(lost));
+        cluster.pass(1_000);
+        healing.await(Invariant.LOSS_STOPS_NOTHING, () -> audit.flaw(lost));
         kill(cluster.leader(DamagedCluster.EVENTS).orElseThrow().process().machine());
         for (ObservedDisk disk : cluster.replicaDisks()) {
             if (world.chance(0.5)) {
@@ -214,12 +216,12 @@ final class DamageRun {
         }
         cluster.disks().forEach(disk -> disk.machine().start());
         int wanted = writers.acknowledgedCount() + 20;
-        await(
+        healing.await(
                 Invariant.LOSS_STOPS_NOTHING,
                 () -> unless(writers.acknowledgedCount() >= wanted, "writes have stopped")
                         .or(() -> audit.flaw(lost)));
         reader.readFrom(0);
-        await(
+        healing.await(
                 Invariant.DAMAGE_NOT_SKIPPED,
                 () -> unless(
                         reader.lastRefusal().contains(range.toString()),
@@ -230,7 +232,7 @@ final class DamageRun {
         if (workload.hasRemoteStorage()) {
             setUploadsDisabled("false");
         }
-        verifyAtRest();
+        healing.verifyAtRest();
     }
 
     private void setUploadsDisabled(String value) {
@@ -239,7 +241,7 @@ final class DamageRun {
                         "the setting",
                         () -> cluster.machines()
                                 .alterTopic(Map.of(RemoteStorageSettingTable.REMOTE_COPY_DISABLED.topicKey(), value)));
-        pass(500);
+        cluster.pass(500);
     }
 
     /** Returns false if compaction has merged the batch in some replicas, whose copies then may not be combined. */
@@ -291,12 +293,12 @@ final class DamageRun {
                         new GiveUpRequest(
                                 range,
                                 workload.hasTransactions() ? GiveUpRequest.Mode.FORCED : GiveUpRequest.Mode.SAFE));
-        await(Invariant.LOSS_STOPS_NOTHING, () -> unless(result.isDone(), "the operator gets no answer"));
+        healing.await(Invariant.LOSS_STOPS_NOTHING, () -> unless(result.isDone(), "the operator gets no answer"));
         if (result.isCompletedExceptionally() && result.exceptionNow() instanceof RequestFailedException refused) {
             // A replica that is still starting cannot say that it lacks the range.
             boolean mayPass = refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.INVALID_REQUEST;
             if (mayPass && attemptsLeft > 0) {
-                pass(1_000);
+                cluster.pass(1_000);
                 return giveUp(range, attemptsLeft - 1);
             }
             if (refused.code() == ErrorCode.INVALID_TRANSACTION_STATE
@@ -317,11 +319,11 @@ final class DamageRun {
     // ---- doubtful ends
 
     private void loseEnds() {
-        pass(1_000);
+        cluster.pass(1_000);
         writers.pause();
-        await(Invariant.DAMAGE_HEALS, () -> unless(writers.isIdle(), "a producer waits"));
+        healing.await(Invariant.DAMAGE_HEALS, () -> unless(writers.isIdle(), "a producer waits"));
         // A log that has lost records above its checkpoints looks like one with a half-written end.
-        await(
+        healing.await(
                 Invariant.DAMAGE_HEALS,
                 () -> cluster.replicaDisks().stream()
                         .filter(disk -> disk.checkpointedEnd(DamagedCluster.EVENTS_NAME)
@@ -353,7 +355,7 @@ final class DamageRun {
             disk.machine().start();
         }
         // The oracle fails if a replica leads, unless its journal has restored its end.
-        pass(5_000);
+        cluster.pass(5_000);
     }
 
     // ---- steps
@@ -369,45 +371,7 @@ final class DamageRun {
     private void restart(SimMachine machine) {
         kill(machine);
         machine.start();
-        pass(1_000);
-        awaitWhole();
-    }
-
-    private void awaitWhole() {
-        await(Invariant.DAMAGE_HEALS, () -> audit.flaw(new BitSet()));
-    }
-
-    private void verifyAtRest() {
-        writers.pause();
-        await(
-                Invariant.DAMAGE_HEALS,
-                () -> audit.flaw(new BitSet())
-                        .or(() -> unless(writers.isIdle(), "a producer waits"))
-                        .or(() -> audit.unreadable(writers.retriedOffsets())));
-        writers.verifyOutcomes();
-        reader.readFrom(0);
-        await(
-                Invariant.DAMAGE_HEALS,
-                () -> unless(
-                        reader.position() == cluster.committed().end(),
-                        "a reader stays at " + reader.position() + " with " + reader.lastRefusal()));
-    }
-
-    private static Optional<String> unless(boolean isFine, String flaw) {
-        return isFine ? Optional.empty() : Optional.of(flaw);
-    }
-
-    private void await(Invariant invariant, Supplier<Optional<String>> flaw) {
-        long beganMs = world.nowMs();
-        for (Optional<String> found = flaw.get(); found.isPresent(); found = flaw.get()) {
-            if (world.nowMs() > beganMs + LIMIT_MS) {
-                throw invariant.broken(found.get());
-            }
-            pass(250 + (world.nowMs() - beganMs) / 8);
-        }
-    }
-
-    private void pass(long ms) {
-        world.runUntil(world.nowMs() + ms);
+        cluster.pass(1_000);
+        healing.awaitWhole();
     }
 }

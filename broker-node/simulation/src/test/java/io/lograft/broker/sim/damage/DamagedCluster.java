@@ -237,6 +237,10 @@ final class DamagedCluster implements SimTenant {
         return image(EVENTS).replicaIds().stream().map(this::disk).toList();
     }
 
+    void pass(long ms) {
+        world.runUntil(world.nowMs() + ms);
+    }
+
     <T> T anyOf(List<T> choices) {
         return choices.get(world.between(0, choices.size() - 1));
     }

@@ -1,0 +1,37 @@
+package io.lograft.broker.sim.damage;
+
+import io.lograft.broker.sim.SimWorkload;
+import io.lograft.broker.sim.world.PlantedMistakes;
+import io.lograft.testing.TestSeeds;
+import io.lograft.testing.TestSize;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Crashes of any brokers with a fault of one disk. {@code -Dtests.seed=N} replays one seed, and prints its last events. */
+@Tag("simulation")
+class CrashSimulationTest {
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
+    @Tag("seeded")
+    void noAcknowledgedRecordIsLostAndNoOperatorIsNeeded(SimWorkload workload) {
+        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 9 : 3, 90))
+                .toArray()) {
+            CrashRun run = new CrashRun(seed, workload, ElectionMistake.NONE);
+            try {
+                run.run();
+            } catch (RuntimeException failure) {
+                throw new AssertionError(
+                        workload + " seed " + seed + ": " + failure + "\n" + run.lastEvents(), failure);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("slow")
+    void aDeliberateMistakeIsFound(ElectionMistake mistake) {
+        PlantedMistakes.assertFound(
+                mistake, mistake.breaks(), 150, seed -> new CrashRun(seed, SimWorkload.PLAIN, mistake).run());
+    }
+}

@@ -1,0 +1,50 @@
+package io.lograft.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.metadata.codec.MetadataRecordCodec;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.List;
+import java.util.Random;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Up to metadata version 8, commands must change partitions exactly as they did in 0.6.0. */
+class LegacyElectionTest {
+    private static final int LAST_LEGACY_VERSION = 8;
+    private static final int RUNS = 60;
+    private static final int STEPS = 1_500;
+    /** What {@link #checksum} returns with the classes of 0.6.0. */
+    private static final long RELEASED_CHECKSUM = 2_521_305_771L;
+
+    @Test
+    @Tag("slow")
+    void randomCommandsLeadToTheReleasedPartitionRecords() {
+        assertThat(checksum()).isEqualTo(RELEASED_CHECKSUM);
+    }
+
+    static long checksum() {
+        CRC32 checksum = new CRC32();
+        for (int run = 0; run < RUNS; run++) {
+            Random random = new Random(run);
+            MetadataWorld world = MetadataWorld.withBrokers(3);
+            world.submit(new MetadataCommand.RaiseMetadataVersion(run % 3 == 0 ? 1 : LAST_LEGACY_VERSION));
+            ClusterImage image = world.image();
+            for (int step = 0; step < STEPS; step++) {
+                MetadataCommand command = step % 50 == 49
+                        ? RandomCommands.judge(random, image)
+                        : RandomCommands.command(random, image, LAST_LEGACY_VERSION);
+                List<MetadataRecord> records = MetadataCommandDispatcher.decide(image, image.index() + 1, command)
+                        .records();
+                records.stream()
+                        .filter(MetadataRecord.PartitionRecord.class::isInstance)
+                        .forEach(record -> checksum.update(MetadataRecordCodec.toBytes(record)));
+                image = image.apply(image.index() + 1, records);
+            }
+        }
+        return checksum.getValue();
+    }
+}
