@@ -1,5 +1,6 @@
 package io.lograft.cli.log;
 
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.NioFileStore;
@@ -12,11 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -65,12 +64,8 @@ final class LogRepairCommand implements Callable<Integer> {
             }
             requireOwner(root);
             try (LogDirectory directory = LogDirectory.open(new NioFileStore(root), "")) {
-                LogDirectory.Inventory found = directory.inventory();
-                List<TopicPartition> names = Stream.of(
-                                found.topics().keySet(),
-                                found.damaged(),
-                                found.unreadable().keySet())
-                        .flatMap(Collection::stream)
+                List<TopicPartition> names = directory.logs(LogFolder.State.IN_USE).stream()
+                        .map(log -> log.folder().partition())
                         .filter(name -> given.equals(root) || given.endsWith(name.toString()))
                         .toList();
                 if (names.isEmpty()) {

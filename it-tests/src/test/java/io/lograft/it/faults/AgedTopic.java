@@ -3,6 +3,7 @@ package io.lograft.it.faults;
 import static io.lograft.it.faults.FaultSoak.HEALING_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.remote.ComputedHistory;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
@@ -77,7 +78,9 @@ record AgedTopic(ClusterProcesses brokers, S3Server bucket, Operator operator) {
                 }
             }
             Files.createFile(replica.resolve(segmentName(START)));
-            Files.deleteIfExists(replica.resolveSibling("log-start-offset-checkpoint"));
+            RecordedOffsets.change(
+                    replica.getParent(),
+                    known -> new InventoryEntry.Offsets(known.recoveryPoint(), known.highWatermark(), -1));
         }
     }
 

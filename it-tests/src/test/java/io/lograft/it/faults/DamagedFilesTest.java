@@ -2,6 +2,8 @@ package io.lograft.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.directory.InventoryEntry;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicDescription;
@@ -43,6 +45,8 @@ class DamagedFilesTest {
             List.of(".index", ".timeindex", ".snapshot", "leader-epoch-checkpoint", "truncation-point");
 
     private static final List<String> DIRECTORY_FILES = List.of(
+            InventoryFile.NAME,
+            InventoryFile.COPY_NAME,
             "recovery-point-offset-checkpoint",
             "replication-offset-checkpoint",
             "log-start-offset-checkpoint",
@@ -189,7 +193,7 @@ class DamagedFilesTest {
         for (int partition = 0; partition < TestTopic.PARTITIONS; partition++) {
             Damage.number(partition).apply(partition(partition).resolve("partition.metadata"));
             reports.add(TestTopic.NAME + "-" + partition
-                    + ": this replica is lost: partition.metadata does not identify its topic");
+                    + "/partition.metadata is missing or damaged, and is restored from the inventory");
         }
         return reports;
     }
@@ -319,7 +323,9 @@ class DamagedFilesTest {
     }
 
     private void forgetRecoveryPoint() throws IOException {
-        Files.deleteIfExists(brokers.logDirectory(VICTIM).resolve("recovery-point-offset-checkpoint"));
+        RecordedOffsets.change(
+                brokers.logDirectory(VICTIM),
+                known -> new InventoryEntry.Offsets(0, known.highWatermark(), known.logStartOffset()));
     }
 
     private Path partition(int number) {

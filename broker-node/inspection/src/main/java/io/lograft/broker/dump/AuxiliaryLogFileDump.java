@@ -1,6 +1,8 @@
 package io.lograft.broker.dump;
 
 import io.lograft.broker.log.damage.KnownDamage;
+import io.lograft.broker.log.directory.InventoryEntry;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -9,6 +11,7 @@ import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.SentinelOptionals;
+import io.lograft.model.TopicId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +65,15 @@ final class AuxiliaryLogFileDump {
 
     private record Checkpoint(String topic, long partition, long offset) {}
 
+    private record ListedLog(
+            String folder,
+            Optional<String> topicId,
+            int partition,
+            String state,
+            long recoveryPoint,
+            long highWatermark,
+            long logStartOffset) {}
+
     private record Property(String name, Optional<String> value) {}
 
     private AuxiliaryLogFileDump() {}
@@ -97,6 +109,8 @@ final class AuxiliaryLogFileDump {
                             LogDumpFileNames.HIGH_WATERMARKS,
                             LogDumpFileNames.LOG_STARTS,
                             LogDumpFileNames.CLEANER_OFFSETS,
+                            InventoryFile.NAME,
+                            InventoryFile.COPY_NAME,
                             LogDumpFileNames.META,
                             LogDumpFileNames.CLEAN,
                             LogDumpFileNames.KAFKA_CLEAN,
@@ -130,6 +144,7 @@ final class AuxiliaryLogFileDump {
             case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION, LogDumpFileNames.COMPACTION_COPY ->
                 fields(out, path, name, content);
             case LogDumpFileNames.DAMAGED_RANGES -> damagedRanges(out, path, content);
+            case InventoryFile.NAME, InventoryFile.COPY_NAME -> inventory(out, path, content);
             case LogDumpFileNames.META -> properties(out, path, content);
             default -> mark(out, path, content);
         }
@@ -282,6 +297,27 @@ final class AuxiliaryLogFileDump {
                 return;
             }
             out.content("checkpoint-entry", new Checkpoint(fields[0], partition.getAsLong(), offset.getAsLong()));
+        }
+    }
+
+    private static void inventory(LogDumpOutput out, String path, byte[] content) {
+        out.file(path, "inventory", content.length);
+        Optional<List<InventoryEntry>> entries = InventoryFile.parse(content);
+        if (entries.isEmpty()) {
+            out.problem(path, 0, -1, "version, checksum or count do not fit the " + content.length + " bytes");
+            return;
+        }
+        for (InventoryEntry entry : entries.get()) {
+            out.content(
+                    "inventory-entry",
+                    new ListedLog(
+                            entry.folder().name(),
+                            entry.topic().map(TopicId::toString),
+                            entry.folder().partition().partition(),
+                            InventoryFile.nameOf(entry.state()),
+                            entry.offsets().recoveryPoint(),
+                            entry.offsets().highWatermark(),
+                            entry.offsets().logStartOffset()));
         }
     }
 

@@ -81,6 +81,18 @@ final class FormatDocumentTest {
         assertThat(shown.get(6)).isEqualTo(Files.readString(root.toPath().resolve("replication-offset-checkpoint")));
         assertThat(shown.get(7)).isEqualTo(Files.readString(root.toPath().resolve("meta.properties")));
         assertThat(Dumps.verify(root).problems()).isZero();
+
+        try (LogDirectory converted = LogDirectory.open(NioFileStore.createAt(root.getPath()), "boot-1")) {
+            converted.allowInventoryFile();
+            converted.writeCheckpoints(Map.of());
+        }
+        assertThat(blocks("inventory.md", "## Example"))
+                .containsExactly(
+                        Files.readString(root.toPath().resolve("log-inventory")),
+                        Files.readString(root.toPath().resolve("meta.properties")));
+        assertThat(Dumps.verify(root).problems()).isZero();
+        Files.writeString(root.toPath().resolve("log-inventory-copy"), "0\n0\n");
+        assertThat(Dumps.verify(root).problems()).isOne();
     }
 
     @Test

@@ -2,8 +2,10 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
 import java.io.File;
@@ -78,8 +80,8 @@ final class GoldenFilesTest {
         assertThat(opened.lastStop().isClean()).isTrue();
         opened.beginWriting();
         long records = 0;
-        for (var name : opened.partitions().keySet()) {
-            PartitionLog log = opened.openPartition(name, SampleDirectory.CONFIG, 2000);
+        for (InventoryEntry listed : opened.logs(LogFolder.State.IN_USE)) {
+            PartitionLog log = opened.openLog(listed.folder(), SampleDirectory.CONFIG, 2000);
             for (long offset = log.logStartOffset(); offset < log.logEndOffset(); ) {
                 var batches = (LogReadResult.Batches) log.read(offset, 1 << 20, Long.MAX_VALUE);
                 records += batches.nextOffset() - offset;

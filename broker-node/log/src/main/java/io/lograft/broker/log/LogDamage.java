@@ -167,13 +167,13 @@ public final class LogDamage {
     }
 
     /**
-     * Links all segments into the {@link DamagedLogQuarantine}, before the log is emptied and copied again from a leader that may be
+     * Links all segments into a folder that counts as a damaged log, before the log is emptied and copied again from a leader that may be
      * damaged. Returns false without room or links. It also does if the partition has a log there already, so that repeated attempts keep only one.
      */
     public boolean setAsideSegments() throws IOException {
-        if (new DamagedLogQuarantine(contents.files().store())
-                .list()
-                .containsValue(new PartitionId(topicId, name.partition()))) {
+        Optional<PartitionId> id = Optional.of(new PartitionId(topicId, name.partition()));
+        if (LogFolder.list(contents.files().store(), LogFolder.State::awaitsReview).stream()
+                .anyMatch(folder -> folder.id().equals(id))) {
             return false;
         }
         try {

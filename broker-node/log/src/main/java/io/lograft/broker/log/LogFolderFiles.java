@@ -1,5 +1,7 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.model.FlushMode;
@@ -33,6 +35,33 @@ public record LogFolderFiles(FileStore store, String folder) {
     /** Returns the topic id in {@code partition.metadata}, or empty if that file is missing or damaged. */
     public Optional<TopicId> readTopic() throws IOException {
         return files().readMetadata().map(PartitionFiles.Metadata::topicId);
+    }
+
+    /**
+     * Writes {@code partition.metadata} again, and returns true, if it is missing or damaged in a folder that still has
+     * segments. The flush mode is lost with it, so the log counts as one that may have acknowledged unflushed records.
+     */
+    public boolean restoreMetadata(TopicId topic) throws IOException {
+        if (hasMetadata() || files().segmentPaths().isEmpty()) {
+            return false;
+        }
+        try {
+            files().writeMetadata(new PartitionFiles.Metadata(topic, FlushMode.OS));
+            return true;
+        } catch (DiskFullException full) {
+            throw new IOException(folder + ": no room to restore partition.metadata", full);
+        }
+    }
+
+    private boolean hasMetadata() throws IOException {
+        try {
+            return readTopic().isPresent();
+        } catch (IOException failed) {
+            if (DiskFault.unreadableFile(failed).isEmpty()) {
+                throw failed;
+            }
+            return false;
+        }
     }
 
     /** Returns the last leader epoch in the log's history, or -1 if it has none. */

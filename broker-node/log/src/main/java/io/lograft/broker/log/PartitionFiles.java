@@ -26,8 +26,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -407,17 +405,6 @@ record PartitionFiles(FileStore store, String directory) {
         } catch (IllegalArgumentException damaged) {
             return Optional.empty();
         }
-    }
-
-    /** Returns what stands in the place of the topic id in {@code partition.metadata}, even if the file is damaged. */
-    Optional<String> readUnverifiedTopicId() throws IOException {
-        String path = directory + "/" + METADATA;
-        String text = store.exists(path) ? new String(AtomicFileIo.read(store, path), StandardCharsets.ISO_8859_1) : "";
-        return Pattern.compile("[0-9a-f]{32}")
-                .matcher(text)
-                .results()
-                .map(MatchResult::group)
-                .findFirst();
     }
 
     void writeMetadata(Metadata metadata) throws IOException {

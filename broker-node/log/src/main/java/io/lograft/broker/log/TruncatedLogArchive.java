@@ -5,7 +5,6 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,8 +17,7 @@ import java.util.List;
  * even survives the deletion of its topic, because the operator may have to delete the topic before importing the
  * archive.
  */
-public final class TruncatedLogArchive {
-    public static final String SUFFIX = "-kept";
+final class TruncatedLogArchive {
 
     private static final int COPY_BYTES = 1 << 20;
 
@@ -32,31 +30,8 @@ public final class TruncatedLogArchive {
      */
     record Part(String path, long position, long sizeBytes, long baseOffset) {}
 
-    public TruncatedLogArchive(FileStore store) {
+    TruncatedLogArchive(FileStore store) {
         this.store = store;
-    }
-
-    public List<String> list() throws IOException {
-        List<String> found = new ArrayList<>();
-        for (String name : store.list("")) {
-            if (name.endsWith(SUFFIX) && store.isDirectory(name)) {
-                found.add(name);
-            }
-        }
-        return found;
-    }
-
-    /** Takes over a directory in which no file is open, durably, and returns its new name. */
-    public String adopt(String directory, TopicPartition name, TopicId topic) throws IOException {
-        for (int number = 1; ; number++) {
-            String kept = DirectoryNameTruncator.of(
-                    name.topic(), "-" + name.partition() + "." + topic + "." + number + SUFFIX);
-            if (!store.exists(kept)) {
-                store.rename(directory, kept);
-                store.syncDirectory("");
-                return kept;
-            }
-        }
     }
 
     /** The parts of an open log from the batch that holds an offset. */
@@ -116,7 +91,8 @@ public final class TruncatedLogArchive {
                 }
             }
             store.syncDirectory(unfinished.directory());
-            return adopt(unfinished.directory(), name, metadata.topicId());
+            return LogFolder.setAside(store, unfinished.directory(), name, metadata.topicId(), LogFolder.State.KEPT)
+                    .name();
         } catch (DiskFullException full) {
             delete(unfinished.directory());
             throw full;
@@ -124,7 +100,7 @@ public final class TruncatedLogArchive {
     }
 
     /**
-     * Links segments into the {@link DamagedLogQuarantine}. Returns false if the file system has no links.
+     * Links segments into a folder that counts as a damaged log. Returns false if the file system has no links.
      *
      * @param epochs of their log. They tell whether an unclean election came later, and so may have given up these records
      */
@@ -143,8 +119,7 @@ public final class TruncatedLogArchive {
                 unfinished.writeFirstMetadata(metadata);
                 unfinished.writeEpochs(epochs);
                 store.syncDirectory(unfinished.directory());
-                new DamagedLogQuarantine(store)
-                        .adopt(unfinished.directory(), name, metadata.topicId(), DamagedLogQuarantine.Reason.DAMAGED);
+                LogFolder.setAside(store, unfinished.directory(), name, metadata.topicId(), LogFolder.State.DAMAGED);
             } else {
                 delete(unfinished.directory());
             }
@@ -159,7 +134,8 @@ public final class TruncatedLogArchive {
     private PartitionFiles unfinished(TopicPartition name, PartitionFiles.Metadata metadata) throws IOException {
         String directory = DirectoryNameTruncator.of(
                 name.topic(),
-                "-" + name.partition() + "." + metadata.topicId() + SUFFIX + LogFolderFiles.UNFINISHED_SUFFIX);
+                "-" + name.partition() + "." + metadata.topicId() + LogFolder.State.KEPT.suffix()
+                        + LogFolderFiles.UNFINISHED_SUFFIX);
         delete(directory);
         return new PartitionFiles(store, directory);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.OffsetAndTime;
@@ -70,14 +70,13 @@ final class DamageTest {
         for (String path : files("")) {
             damage(path, stop);
         }
-        assertThat(lost).as("replicas reported lost").isPositive();
+        assertThat(lost > 0).as("replicas reported lost").isEqualTo(stop == Stop.KILLED);
         assertThat(found).as("damage found by readers").isGreaterThan(stop == Stop.ORDERLY ? 100 : 0);
     }
 
     /** Segments, epochs, producers, compressed batches and times in disorder; the log start lies within a segment. */
     private void write(Stop stop) throws IOException {
         LogHarness harness = LogHarness.created(original, CONFIG);
-        harness.directory.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 42));
         for (int i = 0; i < BATCHES; i++) {
             append(harness, i);
             if (i == BATCHES / 3) {
@@ -163,7 +162,7 @@ final class DamageTest {
             missing.delete(path);
             check(missing, path + ": missing", false);
         }
-        if (older.exists(path) && !path.equals("log-start-offset-checkpoint")) {
+        if (older.exists(path) && !path.equals(InventoryFile.NAME)) {
             FaultyFileStore old = original.copy();
             AtomicFileIo.replace(old, path, AtomicFileIo.read(older, path));
             check(old, path + ": as it was before", false);

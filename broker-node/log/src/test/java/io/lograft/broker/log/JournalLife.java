@@ -10,9 +10,9 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.WriteAheadJournal;
-import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaFileCopier;
 import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
@@ -260,24 +260,27 @@ final class JournalLife {
     private void moveAwayAndBack(Account account) throws IOException {
         account.log.closeCleanly();
         try (LogDirectory other = LogDirectory.open(new FaultyFileStore(), LogHarness.BOOT)) {
-            copy(account, store, other.store());
+            copy(account, store, other);
             long keptBelow = account.keptBelow;
             account.keptBelow = 0;
             directory.deletePartition(account.name, LogHarness.ID);
             account.log = other.openPartition(account.name, CONFIG, NOW_MS);
             truncate(account, 1);
             account.log.closeCleanly();
-            directory.writeCheckpoints(Map.of(account.name, checkpointOf(account)));
-            copy(account, other.store(), store);
+            copy(account, other.store(), directory);
             account.keptBelow = keptBelow - 1;
         }
         account.log = directory.openPartition(account.name, CONFIG, NOW_MS);
     }
 
-    private static void copy(Account account, FileStore from, FileStore to) throws IOException {
-        new ReplicaFileCopier(new ReplicaFileCopier.Route(account.name, LogHarness.ID, from, to), bytes -> true)
+    private static void copy(Account account, FileStore from, LogDirectory to) throws IOException {
+        new ReplicaFileCopier(new ReplicaFileCopier.Route(account.name, LogHarness.ID, from, to.store()), bytes -> true)
                 .finish(false);
-        new FutureReplicas(to).promote(account.name, LogHarness.ID, account.name);
+        to.addCopy(account.name, LogHarness.ID, checkpointOf(account));
+        to.promoteCopy(
+                to.findCopy(new PartitionId(LogHarness.ID, account.name.partition()))
+                        .orElseThrow(),
+                account.name);
     }
 
     private void startOver(Account account, long offset) throws IOException {

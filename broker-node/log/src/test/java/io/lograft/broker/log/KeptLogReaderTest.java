@@ -6,13 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,18 +97,5 @@ final class KeptLogReaderTest {
         store.failReads(FIRST);
         assertThatThrownBy(() -> reader.hasAnyOf(FOLDER, List.of(new DamagedRange(0, 2))))
                 .isInstanceOf(IOException.class);
-    }
-
-    @Test
-    void aFolderWithDamagedMetadataIsFoundByItsNameUnlessItShowsAnotherTopic() throws IOException {
-        KeptLogFinder finder = new KeptLogFinder(store);
-        PartitionId id = new PartitionId(LogHarness.ID, LogHarness.NAME.partition());
-        assertThat(finder.foldersOf(id, "renamed", Set.of())).containsExactly(FOLDER);
-
-        store.flipBit(FOLDER + "/partition.metadata", 0, 0);
-
-        assertThat(finder.foldersOf(id, FOLDER, Set.of())).containsExactly(FOLDER);
-        assertThat(finder.foldersOf(new PartitionId(new TopicId(-1, -1), id.partition()), FOLDER, Set.of()))
-                .isEmpty();
     }
 }

@@ -19,7 +19,7 @@ final class LogArchitectureTest {
     @ArchTest
     static final ArchRule THE_LOG_USES_ONLY_THE_PORT = classes()
             .that()
-            .resideInAPackage("io.lograft.broker.log")
+            .resideInAnyPackage("io.lograft.broker.log", "io.lograft.broker.log.directory")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -64,6 +64,14 @@ final class LogArchitectureTest {
                     "io.lograft.broker.invariant",
                     "io.lograft.model",
                     "java..");
+
+    @ArchTest
+    static final ArchRule A_LOG_KNOWS_NO_DIRECTORY = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.lograft.broker.log.directory")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.lograft.broker.log.directory");
 
     @ArchTest
     static final ArchRule ONE_PUBLISHED_VIEW = fields().that()

@@ -465,8 +465,8 @@ final class LogDamageTest {
                 harness.log,
                 offset -> offset == 0 ? peer.damage().readIntact(0, 1) : RepairBatches.noneBefore(Long.MAX_VALUE));
 
-        assertThat(new DamagedLogQuarantine(store).list()).hasSize(1);
-        assertThat(new TruncatedLogArchive(store).list()).isEmpty();
+        assertThat(LogFolder.list(store, LogFolder.State.DAMAGED::equals)).hasSize(1);
+        assertThat(LogFolder.list(store, LogFolder.State.KEPT::equals)).isEmpty();
     }
 
     @ParameterizedTest

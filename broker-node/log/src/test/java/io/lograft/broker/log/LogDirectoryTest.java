@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.AtomicFileIo;
@@ -12,7 +13,6 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.model.FlushMode;
-import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.BufferedReader;
@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -149,6 +150,7 @@ final class LogDirectoryTest {
     @Test
     void aCheckpointWithALineThatIsNoEntryIsAsGoodAsMissing() throws IOException {
         for (String line : List.of("a-b 0", "a-b zero 5", "a-b 0 five", "a-b -1 5", "")) {
+            store.createDirectory("c-1");
             CheckpointFile.replace(store, "replication-offset-checkpoint", List.of("c 1 7", line));
             try (LogDirectory directory = LogDirectory.open(store, "boot")) {
                 assertThat(directory.highWatermark(new TopicPartition("c", 1)))
@@ -163,16 +165,14 @@ final class LogDirectoryTest {
         LogDirectory directory = opened();
         PartitionLog log = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
         store.createDirectory("not a partition");
-        store.createDirectory("lost-1");
-        assertThat(directory.partitions()).isEqualTo(Map.of(A, ID));
-        assertThat(directory.inventory().damaged()).containsExactly(new TopicPartition("lost", 1));
+        assertThat(topicsIn(directory)).isEqualTo(Map.of(A, ID));
         assertThatThrownBy(() -> directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL))
                 .isInstanceOf(IllegalStateException.class);
         log.abandon();
         directory.deletePartition(A, ID);
         directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL).abandon();
         directory.deletePartition(A, ID);
-        assertThat(directory.partitions()).isEmpty();
+        assertThat(topicsIn(directory)).isEmpty();
         assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isEqualTo(2);
         assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isZero();
         assertThat(store.list("")).noneMatch(name -> name.startsWith("a-b"));
@@ -188,38 +188,17 @@ final class LogDirectoryTest {
             directory
                     .createPartition(name, id, FlushMode.COMMIT, LogHarness.SMALL)
                     .abandon();
-            assertThat(directory.partitions()).isEqualTo(Map.of(name, id));
+            assertThat(topicsIn(directory)).isEqualTo(Map.of(name, id));
             directory.deletePartition(name, id);
-            assertThat(directory.partitions()).isEmpty();
+            assertThat(topicsIn(directory)).isEmpty();
         }
         assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isEqualTo(3);
     }
 
-    @Test
-    void aPartitionThatIsDeletedOrRenamedIsNotMissingAfterACrashAtAnyStep() throws IOException {
-        LogDirectory first = opened();
-        createWithCheckpoint(first);
-        store.crash(Loss.ALL, 0);
-        for (boolean isRenamed : List.of(false, true)) {
-            boolean isDone = false;
-            for (int step = 1; !isDone; step++) {
-                FaultyFileStore disk = store.copy();
-                LogDirectory directory = LogDirectory.open(disk, "boot");
-                disk.failAt(step, FaultyFileStore.Fault.POWER_CUT);
-                try {
-                    if (isRenamed) {
-                        directory.renamePartition(A, new TopicPartition("sealed", 3));
-                    } else {
-                        directory.deletePartition(A, ID);
-                    }
-                    isDone = true;
-                } catch (FaultyFileStore.PowerCut cut) {
-                    assertThat(disk.isPowerless()).isTrue();
-                }
-                disk.crash(Loss.ALL, 0);
-                assertThat(LogDirectory.open(disk, "boot").missingPartitions()).doesNotContain(A);
-            }
-        }
+    private static Map<TopicPartition, TopicId> topicsIn(LogDirectory directory) throws IOException {
+        return directory.logs(LogFolder.State.IN_USE).stream()
+                .collect(Collectors.toMap(
+                        log -> log.folder().partition(), log -> log.topic().orElseThrow()));
     }
 
     @Test
@@ -238,7 +217,7 @@ final class LogDirectoryTest {
                 directory.renamePartition(A, sealed);
                 isDone = true;
             } catch (IOException failed) {
-                assertThat(directory.missingPartitions()).isEmpty();
+                assertThat(topicsIn(directory)).containsOnlyKeys(A);
                 directory.renamePartition(A, sealed);
             }
             disk.crash(Loss.ALL, 0);
@@ -247,24 +226,19 @@ final class LogDirectoryTest {
         }
     }
 
+    /** Version 0.6.0 looks for a copy's checkpoint under its topic id, and versions before 0.5.0 under its name. */
     @Test
-    void aForgottenCopyLeavesTheRecoveryPointOfALogWithItsName() throws IOException {
+    void aCopyIsCheckpointedWhereOlderVersionsLookForIt() throws IOException {
         LogDirectory directory = opened();
-        createWithCheckpoint(directory);
-        directory.checkpoints().forgetCopy(new PartitionId(new TopicId(9, 9), A.partition()), A);
-        directory.checkpoints().write();
-        assertThat(CheckpointFile.read(store, "recovery-point-offset-checkpoint")
-                        .orElseThrow())
-                .hasSize(1);
-    }
+        store.createDirectory(LogFolder.ofCopy(A, ID).name());
+        directory.addCopy(A, ID, new ReplicaCheckpoint(new RecoveryPoint(7, 0), 7, 2));
+        assertThat(CheckpointFile.read(store, "log-start-offset-checkpoint").orElseThrow())
+                .containsExactlyInAnyOrder(ID + "~future 3 2", "a-b 3 2");
 
-    @Test
-    void aPartitionThatWasSetAsideIsNotMissingAfterACrash() throws IOException {
-        LogDirectory directory = opened();
-        createWithCheckpoint(directory);
-        directory.setAside(A, ID, DamagedLogQuarantine.Reason.REMOVED);
+        CheckpointFile.replace(store, "log-start-offset-checkpoint", List.of("a-b 3 1"));
         store.crash(Loss.ALL, 0);
-        assertThat(opened().missingPartitions()).isEmpty();
+        assertThat(opened().logs(LogFolder.State.COPY).getFirst().offsets())
+                .isEqualTo(new InventoryEntry.Offsets(7, 7, 1));
     }
 
     @Test
@@ -273,7 +247,7 @@ final class LogDirectoryTest {
         createWithCheckpoint(directory);
         store.capacityBytes(0);
         directory.deletePartition(A, ID);
-        assertThat(directory.partitions()).isEmpty();
+        assertThat(topicsIn(directory)).isEmpty();
     }
 
     private static void createWithCheckpoint(LogDirectory directory) throws IOException {
@@ -317,6 +291,7 @@ final class LogDirectoryTest {
     @Test
     void checkpointsHaveKafkasLayoutAndSurviveACrash() throws IOException {
         LogDirectory directory = opened();
+        createWithCheckpoint(directory);
         directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
         store.crash(Loss.ALL, 0);
         assertThat(AtomicFileIo.read(store, "recovery-point-offset-checkpoint"))

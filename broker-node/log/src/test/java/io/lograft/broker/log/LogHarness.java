@@ -37,13 +37,16 @@ final class LogHarness {
     static LogHarness created(FileStore store, LogConfig config) throws IOException {
         LogHarness harness = new LogHarness(store, config);
         harness.openDirectory();
+        harness.directory.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 42));
         harness.log = harness.directory.createPartition(NAME, ID, FlushMode.COMMIT, config);
+        harness.directory.requireListed(NAME);
         return harness;
     }
 
     private void openDirectory() throws IOException {
         directory = LogDirectory.open(store, BOOT);
         directory.beginWriting();
+        directory.allowInventoryFile();
     }
 
     void open(long nowMs) throws IOException {

@@ -267,7 +267,10 @@ final class LogJournalTest {
             assertThat(second.openPartition(name(0), LogConfig.DEFAULTS, 0).logEndOffset())
                     .isEqualTo(2);
             assertThat(AtomicFileIo.readText(
-                            disk, new TruncatedLogArchive(disk).list().getFirst() + "/00000000000000000000.log"))
+                            disk,
+                            LogFolder.list(disk, LogFolder.State.KEPT::equals)
+                                            .getFirst()
+                                            .name() + "/00000000000000000000.log"))
                     .contains("fourth");
         }
     }
@@ -322,7 +325,7 @@ final class LogJournalTest {
     void aJournalIsKeptForALogThatIsSetAside() throws IOException {
         write(logs, "second");
         recover(0);
-        directory.setAside(name(1), LogHarness.ID, DamagedLogQuarantine.Reason.DAMAGED);
+        directory.setAsideLogs().add(name(1), LogHarness.ID, LogFolder.State.DAMAGED);
         for (int i = 2; i < LOGS; i++) {
             directory.deletePartition(name(i), LogHarness.ID);
         }

@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -241,7 +242,9 @@ final class RecoveryTest {
     }
 
     @Test
-    void withoutItsMetadataTheReplicaIsLost() throws IOException {
+    void withoutItsMetadataAndTheInventoryTheReplicaIsLost() throws IOException {
+        original.delete(InventoryFile.NAME);
+        original.delete(InventoryFile.COPY_NAME);
         String path = DIRECTORY + "/partition.metadata";
         int size = (int) original.sizeBytes(path);
         for (int position = 0; position < size; position++) {

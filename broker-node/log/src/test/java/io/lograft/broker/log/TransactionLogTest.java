@@ -11,7 +11,6 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheBudget;
 import io.lograft.broker.log.config.LogTailCacheConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaFileCopier;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.PartitionProducerStatus;
@@ -322,7 +321,7 @@ final class TransactionLogTest {
         append(Transactions.batch(B, 1, 0, "k", "open"));
         harness.closeCleanly(7);
         copy.finish(false);
-        new FutureReplicas(target).promote(LogHarness.NAME, LogHarness.ID, LogHarness.NAME);
+        target.rename(LogFolder.ofCopy(LogHarness.NAME, LogHarness.ID).name(), LogHarness.NAME.toString());
 
         harness = new LogHarness(target, CONFIG);
         harness.open(nowMs);

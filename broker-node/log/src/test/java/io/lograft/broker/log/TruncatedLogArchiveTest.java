@@ -67,13 +67,16 @@ final class TruncatedLogArchiveTest {
             log.appendAsLeader(Batches.of(1_000, "new"), 6, 1_000);
             log.abandon();
 
-            assertThat(new DamagedLogQuarantine(store).list().keySet())
+            assertThat(directory.setAsideLogs().awaitingReview())
                     .singleElement()
-                    .satisfies(folder -> assertThat(
-                                    new KeptLogReader(store).read(folder, 5, 1).batches())
+                    .satisfies(folder -> assertThat(new KeptLogReader(store)
+                                    .read(folder.name(), 5, 1)
+                                    .batches())
                             .isEqualTo(last.batches()));
-            assertThat(directory.keepDamaged(LogHarness.NAME, LogHarness.ID, 5)).isEmpty();
-            assertThat(directory.keepDamaged(LogHarness.NAME, LogHarness.ID, 6)).hasSize(1);
+            assertThat(directory.setAsideLogs().keepDamaged(LogHarness.NAME, LogHarness.ID, 5))
+                    .isEmpty();
+            assertThat(directory.setAsideLogs().keepDamaged(LogHarness.NAME, LogHarness.ID, 6))
+                    .hasSize(1);
         }
     }
 }

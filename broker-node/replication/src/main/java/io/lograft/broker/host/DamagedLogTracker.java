@@ -1,7 +1,8 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
@@ -9,8 +10,10 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -19,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the logs that one log directory has set aside ({@link DamagedLogQuarantine}) until the {@link SetAsideLogCleaner}
+ * Tracks the logs that one log directory has set aside ({@link SetAsideLogs}) until the {@link SetAsideLogCleaner}
  * finds them unneeded. It deletes such a log on request, but preserves a damaged one after an unclean election.
  *
  * <p>It caches which partitions have a damaged log, so that a call about any other partition needs no disk access.
@@ -31,12 +34,13 @@ final class DamagedLogTracker {
     private final Executor storage;
     private final DeletedLogPurger purger;
     private final ReplicaDependencies dependencies;
-    private final DamagedLogQuarantine damaged;
+    private final SetAsideLogs logs;
     /** The partitions that may have a damaged log set aside here. */
     private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
 
     /** The logs that are set aside, by folder. Changed by the storage thread. */
-    private final Map<String, PartitionId> folders = new ConcurrentSkipListMap<>();
+    private final Map<LogFolder, PartitionId> folders =
+            new ConcurrentSkipListMap<>(Comparator.comparing(LogFolder::name));
     /**
      * The partitions whose logs could not be preserved elsewhere, and must not be deleted. Owned by the storage thread.
      */
@@ -49,12 +53,12 @@ final class DamagedLogTracker {
         this.storage = storage;
         this.purger = purger;
         this.dependencies = dependencies;
-        damaged = new DamagedLogQuarantine(directory.store());
+        logs = directory.setAsideLogs();
     }
 
     /** Finds the logs that earlier processes have set aside. Runs on the storage thread. */
     void find() throws IOException {
-        folders.putAll(damaged.list());
+        logs.awaitingReview().forEach(folder -> folders.put(folder, folder.id().orElseThrow()));
         partitions.addAll(folders.values());
     }
 
@@ -71,7 +75,7 @@ final class DamagedLogTracker {
     }
 
     /** Returns the partition of each log that is set aside, by folder. Any thread. */
-    Map<String, PartitionId> folders() {
+    Map<LogFolder, PartitionId> folders() {
         return Collections.unmodifiableMap(folders);
     }
 
@@ -83,12 +87,12 @@ final class DamagedLogTracker {
     }
 
     /** Sets a closed log aside, if it exists. On the storage thread. */
-    void add(TopicPartition name, PartitionId id, DamagedLogQuarantine.Reason reason) throws IOException {
-        if (directory.store().exists(name.toString())) {
-            String folder = directory.setAside(name, id.topic(), reason);
-            folders.put(folder, id);
+    void add(TopicPartition name, PartitionId id, LogFolder.State reason) throws IOException {
+        Optional<LogFolder> folder = logs.add(name, id.topic(), reason);
+        if (folder.isPresent()) {
+            folders.put(folder.get(), id);
             partitions.add(id);
-            if (reason == DamagedLogQuarantine.Reason.DAMAGED) {
+            if (reason == LogFolder.State.DAMAGED) {
                 LOG.warn("{}: the damaged files are set aside in {} until this replica is in sync", name, directory);
             }
         }
@@ -106,15 +110,15 @@ final class DamagedLogTracker {
 
     private void keepNow(DesiredReplicaState spec) {
         try {
-            for (String kept : directory.keepDamaged(
+            for (LogFolder kept : logs.keepDamaged(
                     spec.name(), spec.id().topic(), spec.configuration().lastUncleanEpoch())) {
                 LOG.warn(
                         "{}: an unclean election has given up this damaged copy; it is kept in {}/{} until you delete it",
                         spec.name(),
                         directory,
-                        kept);
+                        kept.name());
             }
-            folders.keySet().retainAll(damaged.list().keySet());
+            folders.keySet().retainAll(logs.awaitingReview());
         } catch (IOException failed) {
             spared.add(spec.id());
             report(failed);
@@ -133,11 +137,11 @@ final class DamagedLogTracker {
     }
 
     /** Deletes one of {@link #folders}. Any thread. */
-    void dropFolder(String folder) {
+    void dropFolder(LogFolder folder) {
         storage.execute(() -> dropNow(folder));
     }
 
-    private void dropNow(String folder) {
+    private void dropNow(LogFolder folder) {
         PartitionId id = folders.remove(folder);
         if (id == null || spared.contains(id)) {
             return;
@@ -146,9 +150,9 @@ final class DamagedLogTracker {
             partitions.remove(id);
         }
         try {
-            damaged.markForDeletion(folder);
+            logs.delete(folder);
             purger.begin();
-            LOG.info("{} deletes {}, which no replica needs", directory, folder);
+            LOG.info("{} deletes {}, which no replica needs", directory, folder.name());
         } catch (IOException failed) {
             report(failed);
         }

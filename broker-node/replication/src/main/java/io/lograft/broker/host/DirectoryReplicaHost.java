@@ -10,10 +10,10 @@ import io.lograft.broker.concurrent.TimeSlicedIteration;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.log.CorruptLogException;
-import io.lograft.broker.log.DamagedLogQuarantine;
-import io.lograft.broker.log.KeptLogFinder;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.DiskFault;
@@ -111,16 +111,12 @@ public final class DirectoryReplicaHost {
     private final Executor recoveryThreads;
     private final Map<EventLoop, PartitionLoopContext> contexts = new HashMap<>();
     private final DeletedLogPurger purger;
-    private final FutureReplicas copies;
     private final DamagedLogTracker setAsideLogs;
     private final ReplicaCheckpointWriter checkpoints;
     private final ParallelLogCreator logCreator;
     private final JournalFlushBatcher journal;
     /** Changed by the storage thread. */
     private final Map<PartitionId, ReplicaRuntime> running = new ConcurrentHashMap<>();
-
-    /** The stopped logs that will be deleted, and whose recovery points are not dropped yet. */
-    private final Set<TopicPartition> queuedDeletions = ConcurrentHashMap.newKeySet();
 
     /** The refills that lacked room when the free space was last measured. Changed by the storage thread. */
     private volatile Set<PartitionId> stalledRefills = Set.of();
@@ -130,9 +126,6 @@ public final class DirectoryReplicaHost {
     private final List<Runnable> awaitingRoom = new ArrayList<>();
     /** Replicas that have stopped for a move, until their logs are closed. */
     private final List<ReplicaRuntime> releasing = new ArrayList<>();
-
-    /** The names under which moves have left complete copies here. */
-    private final Map<PartitionId, TopicPartition> copyNames = new HashMap<>();
 
     private boolean hasUnflushedLog;
     private boolean isRecovered;
@@ -150,7 +143,6 @@ public final class DirectoryReplicaHost {
         recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
         purger = new DeletedLogPurger(directory.store(), setup.threads().workers("purge", 1));
         logCreator = new ParallelLogCreator(storage, setup.threads().helpers("new-log", ParallelLogCreator.THREADS));
-        copies = new FutureReplicas(directory.store());
         setAsideLogs = new DamagedLogTracker(directory, this::unlessClosed, purger, dependencies);
         checkpoints = new ReplicaCheckpointWriter(directory, this::unlessClosed, dependencies, running);
         journal = new JournalFlushBatcher(setup.settings().journal(), dependencies);
@@ -177,8 +169,7 @@ public final class DirectoryReplicaHost {
         return FileIoTask.supply(storage, () -> {
                     directory.beginWriting();
                     journal.begin(directory);
-                    copies.markUnfinishedForDeletion();
-                    copyNames.putAll(copies.list());
+                    new FutureReplicas(directory.store()).markUnfinishedForDeletion();
                     setAsideLogs.find();
                     return RecoveredLogs.recover(directory, config, clock, round("opened"));
                 })
@@ -187,6 +178,7 @@ public final class DirectoryReplicaHost {
                         found -> {
                             found.logs().values().forEach(log -> recovered.put(log.name(), log));
                             isRecovered = true;
+                            logWarnings();
                             // A former process may have left deleted logs.
                             purger.begin();
                             if (directory.hasFormerJournals()) {
@@ -195,6 +187,10 @@ public final class DirectoryReplicaHost {
                             return found;
                         },
                         storage);
+    }
+
+    private void logWarnings() {
+        directory.takeWarnings().forEach(warning -> LOG.warn("{}: {}", directory, warning));
     }
 
     private void deleteFormerJournals() {
@@ -236,25 +232,25 @@ public final class DirectoryReplicaHost {
         requireOpen();
         TopicPartition name = spec.name();
         TopicId topic = spec.id().topic();
-        TopicPartition copyName = copies.has(name, topic) ? name : copyNames.getOrDefault(spec.id(), name);
-        if (copies.has(copyName, topic)) {
+        Optional<InventoryEntry> copy = directory.findCopy(spec.id());
+        if (copy.isPresent()) {
             // The metadata points to this copy, so a log beside it is older.
             deleteNow(name, topic);
-            directory.checkpoints().adoptCopy(spec.id(), name);
-            copies.promote(copyName, topic, name);
-            directory.checkpoints().forgetCopy(spec.id(), copyName);
+            directory.promoteCopy(copy.get(), name);
         }
-        copyNames.remove(spec.id());
         if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
             return Optional.of(recovered.remove(name));
         }
-        if (!directory.store().exists(name.toString())) {
+        Optional<InventoryEntry> found = directory.find(name);
+        if (found.isEmpty()) {
             return Optional.empty();
         }
-        if (!directory.topicOf(name).orElse(topic).equals(topic)) {
+        if (!found.get().topic().orElse(topic).equals(topic)) {
             throw new OtherTopicException();
         }
-        return Optional.of(directory.openPartition(name, spec.log(), clock.wallMs()));
+        PartitionLog log = directory.openPartition(name, spec.log(), clock.wallMs());
+        logWarnings();
+        return Optional.of(log);
     }
 
     private PartitionLog newLog(DesiredReplicaState spec) throws IOException {
@@ -266,6 +262,10 @@ public final class DirectoryReplicaHost {
     private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
             requirePossibleEpoch(spec, log);
+            // A log with records runs even if it cannot be listed, so that retention can free a full disk.
+            if (log.logEndOffset() == 0) {
+                directory.requireListed(spec.name());
+            }
             long highWatermark = directory.highWatermark(spec.name());
             long firstNumber = registry.firstFollowNumber(spec.id());
             ReplicaRuntime runtime = new ReplicaRuntime(
@@ -326,41 +326,24 @@ public final class DirectoryReplicaHost {
      * Executes {@link ReplicaLifecycleEffect.Delete}: the name is free afterwards, and the files go in the background.
      */
     CompletableFuture<Void> delete(TopicPartition name, TopicId topic) {
-        queuedDeletions.add(name);
+        // The second step waits behind the first steps of all other deletions, so they share a write of the inventory.
         return write(() -> {
-            // One write serves all waiting deletions, since the file has a line for each partition of the directory.
-            List<TopicPartition> names = List.copyOf(queuedDeletions);
-            names.forEach(queuedDeletions::remove);
-            directory.checkpoints().dropRecoveryPoints(names);
-            deleteNow(name, topic);
-        });
+                    abandonIdleLog(name);
+                    directory.unlist(name);
+                })
+                .thenCompose(unlisted -> write(() -> deleteNow(name, topic)));
     }
 
     private void deleteNow(TopicPartition name, TopicId topic) throws IOException {
-        Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
-        if (directory.store().exists(name.toString())) {
-            directory.deletePartition(name, topic);
+        abandonIdleLog(name);
+        if (directory.deletePartition(name, topic)) {
             purger.begin();
             LOG.info("{} is deleted here, and its files are being removed in the background", name);
         }
     }
 
-    /** Drops the recovery points that have no log and another name than these, or a later replica would count as lost. */
-    void dropStaleRecoveryPoints(Set<TopicPartition> placedHere) {
-        unlessClosed(() -> {
-            try {
-                List<TopicPartition> stale = directory.missingPartitions().stream()
-                        .filter(name -> !placedHere.contains(name))
-                        .toList();
-                directory.checkpoints().dropRecoveryPoints(stale);
-            } catch (IOException failed) {
-                if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
-                    dependencies.failures().failed("checkpoints", failed);
-                } else {
-                    LOG.warn("{} keeps stale recovery points for now: {}", directory, DiskFault.describe(failed));
-                }
-            }
-        });
+    private void abandonIdleLog(TopicPartition name) {
+        Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
     }
 
     /** Executes {@link ReplicaLifecycleEffect.Rename}. */
@@ -375,7 +358,7 @@ public final class DirectoryReplicaHost {
         PartitionLog idle = recovered.remove(from);
         if (idle != null) {
             try {
-                directory.checkpoints().put(from, closeIdle(idle));
+                directory.putCheckpoint(from, closeIdle(idle));
             } catch (IOException failed) {
                 hasUnflushedLog = true;
                 idle.abandon();
@@ -384,7 +367,7 @@ public final class DirectoryReplicaHost {
         }
         // No replica claims what a former topic has left under the new name.
         deleteNow(to, topic);
-        if (directory.store().exists(from.toString())) {
+        if (directory.find(from).isPresent()) {
             directory.renamePartition(from, to);
             LOG.info("{} is called {} now", from, to);
         }
@@ -417,28 +400,31 @@ public final class DirectoryReplicaHost {
     /** Executes {@link ReplicaLifecycleEffect.SetAside}. */
     CompletableFuture<Void> setAside(TopicPartition name, PartitionId id) {
         setAsideLogs.expect(id);
-        return write(() -> {
-            Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
-            setAsideLogs.add(name, id, DamagedLogQuarantine.Reason.DAMAGED);
+        return removeLog(() -> {
+            abandonIdleLog(name);
+            setAsideLogs.add(name, id, LogFolder.State.DAMAGED);
         });
     }
 
     /** Executes {@link ReplicaLifecycleEffect.Delete} for a log that other replicas may need, by setting it aside first. */
     CompletableFuture<Void> deleteAfterReview(TopicPartition name, PartitionId id) {
-        return write(() -> {
-            if (new KeptLogFinder(directory.store())
-                    .isOfTopic(name.toString(), id.topic())
-                    .orElse(true)) {
-                Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
-                setAsideLogs.add(name, id, DamagedLogQuarantine.Reason.REMOVED);
+        return removeLog(() -> {
+            if (directory.find(name).flatMap(InventoryEntry::id).orElse(id).equals(id)) {
+                abandonIdleLog(name);
+                setAsideLogs.add(name, id, LogFolder.State.REMOVED);
             } else {
                 deleteNow(name, id.topic());
             }
         });
     }
 
+    /** Runs a step that takes a log out of use. The steps that wait together share a write of the inventory. */
+    private CompletableFuture<Void> removeLog(FileIoTask.Step step) {
+        return write(step).thenCompose(removed -> write(directory::writeRemovals));
+    }
+
     /** Lists the folders with a partition's log on which no replica runs. Fails until recovery has stopped changing them. */
-    CompletableFuture<List<String>> keptFolders(PartitionId id, String name) {
+    CompletableFuture<List<String>> keptFolders(PartitionId id) {
         return FileIoTask.supply(storage, () -> {
             requireOpen();
             if (!isRecovered) {
@@ -448,7 +434,7 @@ public final class DirectoryReplicaHost {
                     .filter(replica -> !replica.hasFailed())
                     .map(replica -> replica.topicPartition().toString())
                     .collect(Collectors.toSet());
-            return new KeptLogFinder(directory.store()).foldersOf(id, name, inUse);
+            return directory.setAsideLogs().repairSources(id, inUse);
         });
     }
 
@@ -460,7 +446,7 @@ public final class DirectoryReplicaHost {
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
     CompletableFuture<ReplicaCheckpoint> release(ReplicaRuntime runtime) {
-        return closeReplica(runtime, () -> directory.checkpoints().write());
+        return closeReplica(runtime, () -> directory.writeCheckpoints(Map.of()));
     }
 
     private CompletableFuture<ReplicaCheckpoint> closeReplica(ReplicaRuntime runtime, FileIoTask.Step then) {
@@ -477,7 +463,7 @@ public final class DirectoryReplicaHost {
         releasing.remove(stopped);
         try {
             ReplicaCheckpoint point = stopped.storage().closeLog();
-            directory.checkpoints().put(stopped.topicPartition(), point);
+            directory.putCheckpoint(stopped.topicPartition(), point);
             then.run();
             return point;
         } catch (IOException failed) {
@@ -490,41 +476,32 @@ public final class DirectoryReplicaHost {
 
     /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
     CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, ReplicaCheckpoint point) {
-        return write(() -> {
-            copyNames.put(id, name);
-            directory.checkpoints().writeCopy(id, name, point);
-        });
+        return write(() -> directory.addCopy(name, id.topic(), point));
     }
 
     /** Deletes the complete copies of these replicas. */
     void dropCopies(Predicate<PartitionId> isUnwanted) {
         unlessClosed(() -> {
             try {
-                copies.list().forEach((id, name) -> {
-                    if (isUnwanted.test(id)) {
-                        dropCopyNow(id, name);
+                for (InventoryEntry copy : directory.logs(LogFolder.State.COPY)) {
+                    if (copy.id().filter(isUnwanted).isPresent()) {
+                        dropCopy(copy);
                     }
-                });
+                }
             } catch (IOException failed) {
                 dependencies.failures().failed("copies of replicas", failed);
             }
         });
     }
 
-    /** Executes {@link ReplicaLifecycleEffect.DropCopy}. */
-    void dropCopy(PartitionId id, TopicPartition name) {
-        unlessClosed(() -> dropCopyNow(id, name));
-    }
-
-    private void dropCopyNow(PartitionId id, TopicPartition name) {
+    private void dropCopy(InventoryEntry copy) {
         try {
-            TopicPartition copyName = copyNames.getOrDefault(id, name);
-            copies.markForDeletion(copyName, id.topic());
-            copyNames.remove(id);
-            directory.checkpoints().forgetCopy(id, copyName);
+            directory.deleteCopy(copy);
             purger.begin();
         } catch (IOException failed) {
-            dependencies.failures().report(id, name, failed);
+            dependencies
+                    .failures()
+                    .report(copy.id().orElseThrow(), copy.folder().partition(), failed);
         }
     }
 

@@ -22,14 +22,11 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,21 +136,8 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         }
         for (LogDirectoryRegistry.Host host : hosts.usable()) {
             host.replicas().dropCopies(id -> !host.id().equals(known.get(id)));
-            host.replicas().dropStaleRecoveryPoints(namesIn(host.id(), known));
         }
         repairs.reviewSetAsideLogs();
-    }
-
-    private Set<TopicPartition> namesIn(DirectoryId directory, Map<PartitionId, DirectoryId> known) {
-        Set<TopicPartition> names = new HashSet<>();
-        for (TopicImage topic : controller.image().hostedTopics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                if (directory.equals(known.get(new PartitionId(topic.id(), partition.partition())))) {
-                    names.add(new TopicPartition(topic.name(), partition.partition()));
-                }
-            }
-        }
-        return names;
     }
 
     @Override
@@ -363,7 +347,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                         location);
             case ReplicaLifecycleEffect.SetAside aside ->
                 awaitFreeName(host.setAside(name, location.id()), name, location);
-            case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopy(location.id(), name);
+            case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopies(location.id()::equals);
             case ReplicaLifecycleEffect.AwaitRoom await ->
                 host.whenRoom(() -> loop.execute(() -> on(name, new ReplicaLifecycleEvent.RoomFound())));
         }

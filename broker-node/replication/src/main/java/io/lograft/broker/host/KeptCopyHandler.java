@@ -1,7 +1,6 @@
 package io.lograft.broker.host;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.LogDirectoryRegistry.Host;
 import io.lograft.broker.log.KeptLogReader;
@@ -31,13 +30,11 @@ final class KeptCopyHandler {
     /** A directory's reader, and the thread that owns it. */
     private record DirectoryReader(KeptLogReader logs, Executor thread) {}
 
-    private final LogDirectoryControllerLink controller;
     private final LogDirectoryRegistry hosts;
     private final Map<DirectoryId, DirectoryReader> readers = new HashMap<>();
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
-    KeptCopyHandler(LogDirectoryControllerLink controller, LogDirectoryRegistry hosts, ThreadSource threads) {
-        this.controller = controller;
+    KeptCopyHandler(LogDirectoryRegistry hosts, ThreadSource threads) {
         this.hosts = hosts;
         hosts.all()
                 .forEach(host -> readers.put(
@@ -95,7 +92,7 @@ final class KeptCopyHandler {
     }
 
     private CompletableFuture<List<String>> foldersIn(Host host, PartitionId id) {
-        return host.replicas().keptFolders(id, controller.image().nameOf(id));
+        return host.replicas().keptFolders(id);
     }
 
     private CompletableFuture<VerifyReplicaResponse> serve(

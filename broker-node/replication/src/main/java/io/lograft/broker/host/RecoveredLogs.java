@@ -5,16 +5,18 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.InactiveReplicaFiles;
 import io.lograft.broker.host.life.InactiveReplicaFiles.Condition;
 import io.lograft.broker.log.CorruptLogException;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.broker.log.move.FutureReplicas;
-import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,14 +34,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param logs the logs that were opened and recovered
  * @param files the state of every partition directory, including those of the recovered logs
- * @param missing the names that have a checkpoint, but no partition directory
- * @param copies the replicas of which a move between log directories has left a complete copy here
+ * @param missing the logs that the inventory lists, but that have no folder, and the copies that do not open
+ * @param copies the state of the complete copies that moves between log directories have left here
  */
 public record RecoveredLogs(
         Map<PartitionId, PartitionLog> logs,
         Map<TopicPartition, InactiveReplicaFiles> files,
-        Set<TopicPartition> missing,
-        Set<PartitionId> copies) {
+        Collection<InventoryEntry> missing,
+        Map<PartitionId, LostReplicaFinder.LogState> copies) {
+
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredLogs.class);
 
     /** Opens every log of the directory on the round's threads; fails where the directory as a whole does. */
@@ -48,23 +52,14 @@ public record RecoveredLogs(
         RecoveredLogs found = new RecoveredLogs(
                 new ConcurrentSkipListMap<>(),
                 new ConcurrentSkipListMap<>(),
-                directory.missingPartitions(),
-                new FutureReplicas(directory.store()).list().keySet());
-        LogDirectory.Inventory inventory = directory.inventory();
-        for (TopicPartition name : inventory.damaged()) {
-            LOG.error("{}: this replica is lost: partition.metadata does not identify its topic", name);
-            found.files.put(name, new InactiveReplicaFiles(Optional.empty(), Condition.DAMAGED));
-        }
-        inventory
-                .unreadable()
-                .forEach((name, failed) ->
-                        found.files.put(name, new InactiveReplicaFiles(Optional.empty(), unreadable(name, failed))));
-        return ParallelLogTaskRunner.run(round, inventory.topics().keySet(), name -> {
-                    PartitionId id = new PartitionId(inventory.topics().get(name), name.partition());
-                    Condition condition =
-                            found.open(id, name, () -> directory.openPartition(name, config, clock.wallMs()));
-                    found.files.put(name, new InactiveReplicaFiles(Optional.of(id), condition));
-                })
+                new ConcurrentLinkedQueue<>(directory.missingLogs()),
+                new ConcurrentSkipListMap<>());
+        List<InventoryEntry> listed = new ArrayList<>(directory.logs(LogFolder.State.IN_USE));
+        listed.addAll(directory.logs(LogFolder.State.COPY));
+        return ParallelLogTaskRunner.run(
+                        round,
+                        listed,
+                        entry -> found.open(entry, () -> directory.openLog(entry.folder(), config, clock.wallMs())))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         found.logs.values().forEach(PartitionLog::abandon);
@@ -73,24 +68,41 @@ public record RecoveredLogs(
                 .thenApply(nothing -> found);
     }
 
-    private Condition open(PartitionId id, TopicPartition name, FileIoTask<PartitionLog> opening) throws IOException {
+    private void open(InventoryEntry entry, FileIoTask<PartitionLog> opening) throws IOException {
         try {
-            logs.put(id, opening.run());
-            return Condition.RECOVERED;
+            add(entry.state(), opening.run());
         } catch (CorruptLogException corrupt) {
-            LOG.error("{}: this replica is lost and will be refilled: {}", name, corrupt.getMessage());
-            return Condition.DAMAGED;
+            LOG.error(
+                    "{}: this replica is lost and will be refilled: {}",
+                    entry.folder().name(),
+                    corrupt.getMessage());
+            addUnusable(entry, Condition.DAMAGED);
         } catch (IOException failed) {
             if (DiskFault.of(failed) != DiskFault.FILE) {
                 throw failed;
             }
-            return unreadable(name, failed);
+            LOG.error("{}: this replica cannot be opened: {}", entry.folder().name(), DiskFault.describe(failed));
+            addUnusable(entry, Condition.UNREADABLE);
         }
     }
 
-    private static Condition unreadable(TopicPartition name, IOException failed) {
-        LOG.error("{}: this replica cannot be opened: {}", name, DiskFault.describe(failed));
-        return Condition.UNREADABLE;
+    private void add(LogFolder.State state, PartitionLog log) {
+        PartitionId id = new PartitionId(log.topicId(), log.name().partition());
+        if (state == LogFolder.State.COPY) {
+            copies.put(id, LostReplicaFinder.LogState.of(log));
+            log.abandon();
+        } else {
+            logs.put(id, log);
+            files.put(log.name(), new InactiveReplicaFiles(Optional.of(id), Condition.RECOVERED));
+        }
+    }
+
+    private void addUnusable(InventoryEntry entry, Condition condition) {
+        if (entry.state() == LogFolder.State.IN_USE) {
+            files.put(entry.folder().partition(), new InactiveReplicaFiles(entry.id(), condition));
+        } else if (condition == Condition.DAMAGED) {
+            missing.add(entry);
+        }
     }
 
     /** The names of the logs that are lost, also of those that do not identify their topic. */
@@ -100,40 +112,47 @@ public record RecoveredLogs(
                 .toList();
     }
 
-    /**
-     * Summarizes the directory for the search for lost replicas. Files without a topic id count as a damaged replica of
-     * the topic that now has their name.
-     */
+    /** Summarizes the directory for the search for lost replicas. */
     LostReplicaFinder.Directory inventory(LockedLogDirectory storage, ClusterImage image) {
         Map<PartitionId, LostReplicaFinder.LogState> states = new HashMap<>();
         logs.forEach((id, log) -> states.put(id, LostReplicaFinder.LogState.of(log)));
-        Set<PartitionId> damaged = new HashSet<>();
-        Set<TopicPartition> nameless = new HashSet<>();
+        states.putAll(copies);
+
+        Set<PartitionId> damaged = guessByName(image);
+        missing.forEach(entry -> entry.id().ifPresent(damaged::add));
+        // A restored topic keeps its id, but its replicas are new, and get no directory before their old logs are gone.
+        damaged.removeIf(id -> image.hostedPartition(id).stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .noneMatch(replica -> replica.directory().equals(storage.directoryId())));
         files.forEach((name, found) -> {
             if (found.condition() == Condition.DAMAGED || storage.directory().wasRepaired(name)) {
-                found.id().ifPresentOrElse(damaged::add, () -> nameless.add(name));
+                found.id().ifPresent(damaged::add);
             }
         });
-        damaged.addAll(LostReplicaFinder.byName(image, nameless));
-        files.keySet().stream()
-                .filter(name -> files.get(name).id().isEmpty())
-                .flatMap(name -> LostReplicaFinder.byFormerName(image, name))
-                .filter(id -> !logs.containsKey(id))
-                .forEach(damaged::add);
-        damaged.addAll(removedByHand(storage.directoryId(), image));
         return new LostReplicaFinder.Directory(storage.directoryId(), storage.startupState(), states, damaged);
     }
 
     /**
-     * Returns the replicas that the metadata places in this directory, and of which only the checkpoint is left. An
-     * empty log in their place must not lead, because its followers would delete their records.
+     * Returns the replicas that lost logs without a topic id may belong to. A directory has such logs until it is
+     * converted to an inventory file, and if it has lost that file too.
      */
-    private Set<PartitionId> removedByHand(DirectoryId directory, ClusterImage image) {
-        Set<PartitionId> removed = new HashSet<>(LostReplicaFinder.byName(image, missing));
-        removed.removeAll(copies);
-        files.values().forEach(found -> found.id().ifPresent(removed::remove));
-        removed.removeIf(id -> image.hostedPartition(id).orElseThrow().replicas().stream()
-                .noneMatch(replica -> replica.directory().equals(directory)));
-        return removed;
+    private Set<PartitionId> guessByName(ClusterImage image) {
+        Set<TopicPartition> names = new HashSet<>();
+        Set<PartitionId> guessed = new HashSet<>();
+        missing.stream()
+                .filter(entry -> entry.id().isEmpty())
+                .forEach(entry -> names.add(entry.folder().partition()));
+        files.forEach((name, found) -> {
+            if (found.id().isEmpty()) {
+                LostReplicaFinder.byFormerName(image, name).forEach(guessed::add);
+                if (found.condition() == Condition.DAMAGED) {
+                    names.add(name);
+                }
+            }
+        });
+        guessed.addAll(LostReplicaFinder.byName(image, names));
+        files.values().forEach(found -> found.id().ifPresent(guessed::remove));
+        guessed.removeAll(copies.keySet());
+        return guessed;
     }
 }

@@ -71,7 +71,7 @@ public final class RepairService implements HostedReplicas.Repairs {
         hosts = broker.hosts();
         controller = broker.controller();
         sources = new RepairSourceClient(broker, this::verify);
-        keptCopies = new KeptCopyHandler(controller, hosts, threads);
+        keptCopies = new KeptCopyHandler(hosts, threads);
         cleaner = new SetAsideLogCleaner(controller, broker.loop(), hosts, keptCopies, sources::damageOf);
         for (LogDirectoryRegistry.Host host : hosts.all()) {
             Executor scrubThread = threads.workers("scrub", 1);

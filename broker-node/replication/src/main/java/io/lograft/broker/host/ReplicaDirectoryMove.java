@@ -218,7 +218,7 @@ final class ReplicaDirectoryMove {
      * needs.
      */
     private void rollBack(MetadataCommandReply reason) {
-        move.to().replicas().dropCopy(move.id(), move.name());
+        move.to().replicas().dropCopies(move.id()::equals);
         assign(move.from(), reply -> {
             context.replicas().on(move.name(), new ReplicaLifecycleEvent.MoveEnded());
             cancel(reason);

@@ -6,7 +6,7 @@ import io.lograft.broker.host.LogDirectoryRegistry.Host;
 import io.lograft.broker.host.repair.SetAsideLogReview;
 import io.lograft.broker.host.repair.SetAsideLogReview.Finding;
 import io.lograft.broker.host.repair.SetAsideLogReview.Refill;
-import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -38,7 +38,7 @@ final class SetAsideLogCleaner {
         CompletableFuture<List<DamagedRange>> damageOf(BrokerId broker, PartitionId id);
     }
 
-    private record SetAsideLog(Host host, String folder, PartitionId id) {}
+    private record SetAsideLog(Host host, LogFolder folder, PartitionId id) {}
 
     private final LogDirectoryControllerLink controller;
     private final EventLoop loop;
@@ -115,9 +115,7 @@ final class SetAsideLogCleaner {
 
     private static Refill refillOf(SetAsideLog log) {
         boolean needsRoom = log.host().replicas().isRefillStalled(log.id());
-        return needsRoom || DamagedLogQuarantine.Reason.of(log.folder()) == DamagedLogQuarantine.Reason.REMOVED
-                ? Refill.NOT_AWAITED
-                : Refill.AWAITED;
+        return needsRoom || log.folder().state() == LogFolder.State.REMOVED ? Refill.NOT_AWAITED : Refill.AWAITED;
     }
 
     private void check(SetAsideLog log, SetAsideLogReview review, List<BrokerId> inSync) {
@@ -130,7 +128,8 @@ final class SetAsideLogCleaner {
                     (some, more) -> DamagedRange.merged(
                             Stream.concat(some.stream(), more.stream()).toList()));
         }
-        damage.thenCompose(ranges -> copies.hasAnyOf(log.host().id(), log.folder(), ranges))
+        damage.thenCompose(
+                        ranges -> copies.hasAnyOf(log.host().id(), log.folder().name(), ranges))
                 .whenComplete((isNeeded, failure) -> loop.execute(() -> {
                     runningChecks--;
                     if (review.endCheck(
@@ -151,7 +150,7 @@ final class SetAsideLogCleaner {
             LOG.info(
                     "{} keeps {} for now: {}",
                     log.host().storage(),
-                    log.folder(),
+                    log.folder().name(),
                     failure == null
                             ? "it has records that are damaged in another replica"
                             : FutureErrors.unwrap(failure).getMessage());

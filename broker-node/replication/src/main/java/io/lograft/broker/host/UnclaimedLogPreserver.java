@@ -1,13 +1,12 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
-import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
@@ -95,12 +94,11 @@ public final class UnclaimedLogPreserver {
         // The election after a restore may choose a replica that has fewer records than a damaged one.
         for (TopicPartition name : damaged) {
             String keptName =
-                    DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + DamagedLogQuarantine.SUFFIX);
+                    DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + LogFolder.State.DAMAGED.suffix());
             link(storage, name.toString(), place, keptName, IS_DAMAGED);
         }
-        for (String name :
-                new DamagedLogQuarantine(storage.directory().store()).list().keySet()) {
-            link(storage, name, place, name, IS_DAMAGED);
+        for (LogFolder folder : storage.directory().setAsideLogs().awaitingReview()) {
+            link(storage, folder.name(), place, folder.name(), IS_DAMAGED);
         }
     }
 
@@ -121,7 +119,7 @@ public final class UnclaimedLogPreserver {
                 starts.put(log.name(), log.logStartOffset());
             }
         }
-        storage.directory().checkpoints().writeLogStartsIn(placeOf(image), starts);
+        storage.directory().writeLogStartsIn(placeOf(image), starts);
     }
 
     private static String placeOf(ClusterImage image) {
@@ -145,12 +143,12 @@ public final class UnclaimedLogPreserver {
      */
     private static Map<String, PartitionId> logsIn(LogDirectory directory) throws IOException {
         Map<String, PartitionId> logs = new TreeMap<>();
-        new FutureReplicas(directory.store())
-                .list()
-                .forEach((id, name) -> logs.put(FutureReplicas.directoryName(name, id.topic()), id));
-        directory
-                .partitions()
-                .forEach((name, topic) -> logs.put(name.toString(), new PartitionId(topic, name.partition())));
+        for (LogFolder.State state : List.of(LogFolder.State.IN_USE, LogFolder.State.COPY)) {
+            directory
+                    .logs(state)
+                    .forEach(log ->
+                            log.id().ifPresent(id -> logs.put(log.folder().name(), id)));
+        }
         return logs;
     }
 

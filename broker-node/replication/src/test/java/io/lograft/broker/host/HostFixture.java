@@ -81,7 +81,11 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
     };
     ClusterImage image = ClusterImage.empty();
     boolean allowsJournal = true;
+    boolean allowsInventoryFiles = true;
     boolean isClockSound = true;
+    /** Whether a start gets as far as reporting its losses. */
+    boolean isUnfenced = true;
+
     EventLoop metadataLoop;
     LocalReplicaRegistry registry;
     ReplicationServer followers;
@@ -216,7 +220,12 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                 new RepairService.Context(this, loop, hosts, new ScriptedPeers()), threads, new ScrubConfig(0, 1_000));
         replicas.repairBy(repairs);
         replicas.recover(LogConfig.DEFAULTS);
-        hosts.onEach(storage -> storage.recordUnfenced("cluster", BROKER_EPOCH));
+        if (isUnfenced) {
+            hosts.onEach(storage -> storage.recordUnfenced("cluster", BROKER_EPOCH));
+        }
+        if (allowsInventoryFiles) {
+            hosts.onEach(storage -> storage.directory().allowInventoryFile());
+        }
         pass(0);
     }
 

@@ -6,18 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.RecoveryPoint;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.DamagePlaceholder;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
-import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -60,6 +61,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,8 @@ final class HostedReplicasTest {
     private static final String SET_ASIDE = "orders-0." + OLD.id().topic() + "-damaged";
     private static final String REMOVED = "orders-0." + OLD.id().topic() + "-removed";
     private static final String KEPT = "orders-0." + OLD.id().topic() + ".1-kept";
+    private static final LostReplica WHOLLY_LOST = new LostReplica(OLD.id(), LostReplica.Cause.DISK, -1, 0);
+    private static final LostReplica RESTARTED = new LostReplica(OLD.id(), LostReplica.Cause.RESTART, 0, 2);
     private static final long RETRY_MS = 5_000;
     private static final long REVIEW_MS = 500;
     private static final long REVIEW_BACKOFF_MS = 11_000;
@@ -149,7 +153,7 @@ final class HostedReplicasTest {
     void aReplicaWhoseFolderWasDeletedIsReportedAsLost() throws IOException {
         placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.stop();
-        assertThat(lossesOfAStart()).isEmpty();
+        assertThat(lossesOfAStart()).containsExactly(RESTARTED);
 
         broker.stop();
         moveFolderTo("elsewhere");
@@ -162,13 +166,12 @@ final class HostedReplicasTest {
         placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.stop();
         moveFolderTo("former-0");
-        assertThat(lossesOfAStart()).isEmpty();
+        assertThat(lossesOfAStart()).containsExactly(RESTARTED);
 
         broker.stop();
-        files.rename(
-                "former-0", FutureReplicas.directoryName(OLD.name(), OLD.id().topic()));
+        files.rename("former-0", LogFolder.ofCopy(OLD.name(), OLD.id().topic()).name());
         files.syncDirectory("");
-        assertThat(lossesOfAStart()).isEmpty();
+        assertThat(lossesOfAStart()).containsExactly(RESTARTED);
     }
 
     @Test
@@ -181,37 +184,67 @@ final class HostedReplicasTest {
 
         placeInMetadata(List.of(1, 2), List.of(1, 2));
 
-        assertThat(lossesOfAStart()).isEmpty();
+        assertThat(lossesOfAStart()).doesNotContain(WHOLLY_LOST);
     }
 
     @Test
-    void aReplicaWhoseFolderWasDeletedStaysLostUntilItHasANewOne() throws IOException {
-        placeInMetadata(List.of(1, 2), List.of(1, 2));
+    void aFolderThatIsDeletedBeforeItsFirstCheckpointStaysLostUntilThatIsReported() throws IOException {
+        placeInMetadata(List.of(1), List.of(1));
+        files.crash(FaultyFileStore.Loss.ALL, 0);
+        moveFolderTo("elsewhere");
+        broker.isUnfenced = false;
+        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+        broker.stop();
+        broker.isUnfenced = true;
+        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).doesNotContain(WHOLLY_LOST);
+    }
+
+    @Test
+    void aMissingFolderIsFoundByItsTopicIdAfterTheTopicWasRenamed() throws IOException {
+        placeInMetadata(List.of(1), List.of(1));
+        broker.configure(sealed(OLD));
+        broker.stop();
+        files.rename(sealed(OLD).name().toString(), "elsewhere");
+        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+    }
+
+    @Test
+    void aMissingFolderOfADeletedTopicDoesNotMakeTheRestoredReplicaLost() throws IOException {
+        createInMetadata(OLD, MetadataVersion.LATEST);
         broker.stop();
         moveFolderTo("elsewhere");
-        broker.start();
-        admit(OLD, OTHER);
-        broker.pass(0);
-
-        assertThat(lossesOfAStart()).containsExactly(new LostReplica(OLD.id(), LostReplica.Cause.DISK, -1, 0));
+        assertThat(lossesOfAStart()).doesNotContain(WHOLLY_LOST);
     }
 
-    @Test
-    void aCopyKeepsItsRecoveryPointWhenStaleOnesAreDropped() throws IOException {
-        recordCopyIn(broker.first);
-        admit(OLD, OTHER);
-        broker.pass(0);
-
-        assertThat(AtomicFileIo.readText(files, "recovery-point-offset-checkpoint"))
-                .contains(OLD.id().topic() + "~future 0 2");
-    }
-
-    @Test
-    void aDroppedCopyLeavesNoRecoveryPointUnderItsName() throws IOException {
-        recordCopyIn(broker.second).dropCopy(OLD.id(), OLD.name());
+    @ParameterizedTest
+    @ValueSource(strings = {"orders-0", "orders-0/partition.metadata"})
+    void aDirectoryThatIsNotConvertedFindsItsLostReplicaByName(String lost) throws IOException {
+        placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.stop();
-        broker.start();
+        AtomicFileIo.replaceText(
+                files,
+                "meta.properties",
+                "version=1\ncluster.id=cluster\ndirectory.id=" + broker.first.id + "\nbroker.id=1\nbroker.epoch=5");
+        files.rename(lost, lost + ".gone");
+        broker.allowsInventoryFiles = false;
+        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+    }
 
+    @Test
+    void aFolderThatVanishesWhileItsReplicaIsOfflineIsNotReplacedByAnEmptyLog() throws IOException {
+        restartWithout("orders-0/");
+        broker.configure(OLD);
+        moveFolderTo("elsewhere");
+        allowAll();
+        assertThat(broker.registry.all()).isEmpty();
+    }
+
+    @Test
+    void aDroppedCopyIsNotMissing() throws IOException {
+        recordCopyIn(broker.second).dropCopies(OLD.id()::equals);
+        broker.pass(0);
+        broker.start();
         assertThat(broker.replicas.recovered().resultNow().get(broker.second.id).missing())
                 .isEmpty();
     }
@@ -224,19 +257,23 @@ final class HostedReplicasTest {
     }
 
     @Test
-    void theFirstOfSeveralDeletionsDropsTheRecoveryPointsOfAll() throws IOException {
-        DesiredReplicaState third = spec("third", 4, HostFixture.BROKER_EPOCH, true);
-        broker.configure(OTHER);
-        broker.configure(third);
-        broker.checkpoint();
-        long before = files.forces();
-        broker.remove(third);
-        long forcesOfOne = files.forces() - before;
+    void manyCreationsOrDeletionsShareOneWriteOfTheInventory() throws IOException {
+        List<DesiredReplicaState> specs = IntStream.range(10, 30)
+                .mapToObj(id -> spec("topic" + id, id, HostFixture.BROKER_EPOCH, true))
+                .toList();
+        List<String> opened = new ArrayList<>();
+        broker.first.isDenied = path -> !opened.add(path);
+        specs.forEach(spec -> broker.replicas.configure(spec, broker.first.id));
+        broker.pass(0);
+        assertThat(broker.registry.all()).hasSize(specs.size() + 1);
+        List<String> ofOneWrite = List.of("log-inventory.tmp", "log-inventory.tmp");
+        assertThat(opened).filteredOn("log-inventory.tmp"::equals).isEqualTo(ofOneWrite);
 
-        broker.replicas.remove(OLD.id(), OLD.name());
-        broker.remove(OTHER);
-
-        assertThat(files.forces() - before).isLessThan(3 * forcesOfOne);
+        opened.clear();
+        broker.held.add("storage");
+        specs.forEach(spec -> broker.replicas.remove(spec.id(), spec.name()));
+        broker.releaseThreads();
+        assertThat(opened).filteredOn("log-inventory.tmp"::equals).isEqualTo(ofOneWrite);
         files.crash(FaultyFileStore.Loss.ALL, 0);
         broker.start();
         assertThat(broker.replicas.recovered().resultNow().get(broker.first.id).missing())
@@ -655,6 +692,8 @@ final class HostedReplicasTest {
     @Test
     void aKeptLogWithoutItsTopicIdPreventsTheMarkOfACleanStop() throws IOException {
         broker.stop();
+        files.delete(InventoryFile.NAME);
+        files.delete(InventoryFile.COPY_NAME);
         files.delete("orders-0/partition.metadata");
         broker.start();
         broker.configure(OLD);
@@ -705,6 +744,9 @@ final class HostedReplicasTest {
 
     @Test
     void unreadableFilesThatTurnOutToBeOfAFormerTopicAreReplaced() throws IOException {
+        broker.stop();
+        files.delete(InventoryFile.NAME);
+        files.delete(InventoryFile.COPY_NAME);
         restartWithout("orders-0/partition.metadata");
         broker.configure(NEW);
         allowAll();
@@ -1017,7 +1059,7 @@ final class HostedReplicasTest {
 
     @Test
     void aRenamingThatFailsKeepsTheLogAndIsRepeated() {
-        broker.first.isDenied = path -> path.startsWith("recovery-point");
+        broker.first.isDenied = "orders-0"::equals;
         broker.configure(sealed(OLD));
         broker.configure(NEW);
         assertThat(broker.registry.all()).isEmpty();

@@ -3,7 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.host.life.InactiveReplicaFiles;
-import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
@@ -31,7 +31,7 @@ final class UnclaimedLogPreserverTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicId TOPIC = new TopicId(1, 1);
     private static final String SEGMENT = "00000000000000000000.log";
-    private static final RecoveredLogs NO_DAMAGE = new RecoveredLogs(Map.of(), Map.of(), Set.of(), Set.of());
+    private static final RecoveredLogs NO_DAMAGE = new RecoveredLogs(Map.of(), Map.of(), Set.of(), Map.of());
     private static final RecoveredLogs DAMAGED_ORDERS = new RecoveredLogs(
             Map.of(),
             Map.of(
@@ -39,7 +39,7 @@ final class UnclaimedLogPreserverTest {
                     new InactiveReplicaFiles(
                             Optional.of(new PartitionId(TOPIC, 0)), InactiveReplicaFiles.Condition.DAMAGED)),
             Set.of(),
-            Set.of());
+            Map.of());
 
     private final HostFixture.TestDisk disk = new HostFixture.TestDisk(1);
     private final FaultyFileStore files = disk.files;
@@ -68,7 +68,7 @@ final class UnclaimedLogPreserverTest {
             PartitionLog log = storage.directory().createPartition(ORDERS, TOPIC, FlushMode.COMMIT, LogConfig.DEFAULTS);
             log.startOver(40, 0, List.of());
             RecoveredLogs found =
-                    new RecoveredLogs(Map.of(new PartitionId(TOPIC, 0), log), Map.of(), Set.of(), Set.of());
+                    new RecoveredLogs(Map.of(new PartitionId(TOPIC, 0), log), Map.of(), Set.of(), Map.of());
 
             UnclaimedLogPreserver.keep(storage, found, image, HostFixture.SELF);
             log.abandon();
@@ -82,7 +82,7 @@ final class UnclaimedLogPreserverTest {
     void aLogThatIsSetAsideIsKeptEvenIfItsSuccessorIsClaimed() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);
-            storage.directory().setAside(ORDERS, TOPIC, DamagedLogQuarantine.Reason.DAMAGED);
+            storage.directory().setAsideLogs().add(ORDERS, TOPIC, LogFolder.State.DAMAGED);
             createLog(storage);
 
             UnclaimedLogPreserver.keep(storage, NO_DAMAGE, claimingOrders(), HostFixture.SELF);
@@ -97,7 +97,7 @@ final class UnclaimedLogPreserverTest {
     void aLaterStartDoesNotKeepAReplicaThatHasMovedAway() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);
-            storage.directory().setAside(ORDERS, TOPIC, DamagedLogQuarantine.Reason.REMOVED);
+            storage.directory().setAsideLogs().add(ORDERS, TOPIC, LogFolder.State.REMOVED);
             createLog(storage);
 
             UnclaimedLogPreserver.keepUnclaimed(storage, NO_DAMAGE, image, HostFixture.SELF);
@@ -135,7 +135,8 @@ final class UnclaimedLogPreserverTest {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);
             files.rename("orders-0", copy);
-
+        }
+        try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             UnclaimedLogPreserver.keep(storage, NO_DAMAGE, image, HostFixture.SELF);
         }
 

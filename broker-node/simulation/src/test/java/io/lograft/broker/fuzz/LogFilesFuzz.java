@@ -3,6 +3,7 @@ package io.lograft.broker.fuzz;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -44,7 +45,8 @@ public final class LogFilesFuzz {
             "boot-id",
             "recovery-point-offset-checkpoint",
             "replication-offset-checkpoint",
-            "log-start-offset-checkpoint");
+            "log-start-offset-checkpoint",
+            InventoryFile.NAME);
 
     private LogFilesFuzz() {}
 
@@ -57,7 +59,7 @@ public final class LogFilesFuzz {
         byte[] content = java.util.Arrays.copyOfRange(input, 1, input.length);
         FuzzChecks.withinMemory(input.length, 1 << 20, () -> {
             try {
-                FaultyFileStore store = written(isClean);
+                FaultyFileStore store = written(isClean, path.equals(InventoryFile.NAME));
                 replace(store, path, content);
                 readAll(store);
             } catch (IOException refused) {
@@ -67,11 +69,14 @@ public final class LogFilesFuzz {
         });
     }
 
-    private static FaultyFileStore written(boolean isClean) throws IOException {
+    private static FaultyFileStore written(boolean isClean, boolean isConverted) throws IOException {
         FaultyFileStore store = new FaultyFileStore();
         LogDirectory directory = LogDirectory.open(store, "boot-1");
         directory.recordIdentity(new LogDirectory.Identity("c", "d", 1, 1));
         directory.beginWriting();
+        if (isConverted) {
+            directory.allowInventoryFile();
+        }
         PartitionLog log = directory.createPartition(NAME, new TopicId(7, 9), FlushMode.COMMIT, CONFIG);
         for (int i = 0; i < BATCHES; i++) {
             BatchBuilder builder = new BatchBuilder(1 << 10);
@@ -116,7 +121,7 @@ public final class LogFilesFuzz {
     private static void readAll(FaultyFileStore store) throws IOException {
         LogDirectory directory = LogDirectory.open(store, "boot-1");
         directory.beginWriting();
-        if (!directory.partitions().containsKey(NAME)) {
+        if (directory.find(NAME).isEmpty()) {
             return;
         }
         PartitionLog log = directory.openPartition(NAME, CONFIG, 2000);

@@ -9,6 +9,7 @@ import io.lograft.broker.host.life.InactiveReplicaFiles;
 import io.lograft.broker.host.life.ReplicaLifecycle.State;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReadOnlyReplicaLog;
@@ -275,7 +276,8 @@ final class ProcessWatch implements LocalReplicaRegistry.Watcher {
         try {
             int count = 0;
             for (LockedLogDirectory directory : process.storages().opened()) {
-                count += directory.directory().partitions().size();
+                count += LogFolder.list(directory.directory().store(), LogFolder.State.IN_USE::equals)
+                        .size();
             }
             return count;
         } catch (IOException failed) {

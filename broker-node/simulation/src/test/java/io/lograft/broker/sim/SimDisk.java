@@ -1,16 +1,22 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.host.ConfiguredLogDirectory;
+import io.lograft.broker.log.LogFolder;
+import io.lograft.broker.log.RecoveryPoint;
+import io.lograft.broker.log.directory.InventoryEntry;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.AtomicFileIo;
-import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.ForwardingStore;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -29,7 +36,6 @@ import java.util.regex.Pattern;
 /** One log directory's disk: files that lose in a power cut what was not forced. Outlives the processes. */
 public final class SimDisk implements ConfiguredLogDirectory {
     private static final String IDENTITY = "meta.properties";
-    private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     private static final String CLEAN = ".clean-shutdown";
     private static final String FAILED = "failed-boot-id";
 
@@ -216,13 +222,9 @@ public final class SimDisk implements ConfiguredLogDirectory {
         if (!files.exists(directory)) {
             return Optional.empty();
         }
-        String entry = partition.topic() + " " + partition.partition() + " ";
-        long recoveryPoint = CheckpointFile.read(files, RECOVERY_POINTS).stream()
-                .flatMap(List::stream)
-                .filter(line -> line.startsWith(entry))
-                .mapToLong(line -> Long.parseLong(line.substring(entry.length())))
-                .findFirst()
-                .orElse(0);
+        long recoveryPoint = checkpointed(directory)
+                .map(InventoryEntry.Offsets::recoveryPoint)
+                .orElse(0L);
         List<Long> bases = new ArrayList<>();
         for (String name : files.list(directory)) {
             if (name.endsWith(".log")) {
@@ -252,23 +254,45 @@ public final class SimDisk implements ConfiguredLogDirectory {
         int bit = world.between(0, 7);
         files.flipBit(path, position, bit);
         files.cut(path, Math.min(position + 1, (int) files.sizeBytes(path) - 1));
-        deleteSegments(directory, entry, bases.subList(bases.indexOf(base) + 1, bases.size()));
+        deleteSegments(partition, bases.subList(bases.indexOf(base) + 1, bases.size()));
         world.trace(() -> "bit " + bit + " of " + path + " at " + position + " is flipped, and the rest is lost");
         return Optional.of(path + " at " + position);
     }
 
     /** Deletes the last segments of a log, just after a checkpoint has recorded the flush of those before them. */
-    private void deleteSegments(String directory, String entry, List<Long> bases) throws IOException {
-        List<String> points =
-                new ArrayList<>(CheckpointFile.read(files, RECOVERY_POINTS).orElse(List.of()));
-        points.removeIf(line -> line.startsWith(entry));
-        points.add(entry + bases.getFirst());
+    private void deleteSegments(TopicPartition partition, List<Long> bases) throws IOException {
+        String directory = partition.toString();
         files.clearFault();
-        CheckpointFile.replace(files, RECOVERY_POINTS, points);
+        try (LogDirectory logs = LogDirectory.open(withoutLock(files), "")) {
+            InventoryEntry.Offsets before = logs.find(partition).orElseThrow().offsets();
+            logs.writeCheckpoints(Map.of(
+                    partition,
+                    new ReplicaCheckpoint(
+                            new RecoveryPoint(bases.getFirst(), 0), before.highWatermark(), before.logStartOffset())));
+        }
         for (long base : bases) {
             files.delete(path(directory, base, ".log"));
         }
         files.syncDirectory(directory);
+    }
+
+    /** Returns the offsets that a start would find for the log in this folder. */
+    public Optional<InventoryEntry.Offsets> checkpointed(String folder) throws IOException {
+        try (LogDirectory logs = LogDirectory.open(withoutLock(files), "")) {
+            return logs.logs(LogFolder.State.IN_USE).stream()
+                    .filter(log -> log.folder().name().equals(folder))
+                    .map(InventoryEntry::offsets)
+                    .findFirst();
+        }
+    }
+
+    private static FileStore withoutLock(FileStore store) {
+        return new ForwardingStore(store) {
+            @Override
+            public Optional<Closeable> lock(String path) {
+                return Optional.of(() -> {});
+            }
+        };
     }
 
     /** For damage of a test's own choice. */

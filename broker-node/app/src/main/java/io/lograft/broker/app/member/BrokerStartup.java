@@ -15,6 +15,7 @@ import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -58,6 +59,7 @@ final class BrokerStartup implements MetadataImageListener {
     private CompletableFuture<Void> mayJoin;
     private long brokerEpoch = -1;
     private long unfencedEpoch = -1;
+    private boolean allowsInventoryFiles;
 
     /** The parts of the broker that follow its registration. */
     record Parts(
@@ -229,6 +231,10 @@ final class BrokerStartup implements MetadataImageListener {
 
             long epoch = brokerEpoch;
             hosts.onEach(storage -> storage.recordUnfenced(session.clusterId(), epoch));
+        }
+        if (unfencedEpoch >= 0 && !allowsInventoryFiles && image.supports(Feature.LOG_INVENTORY)) {
+            allowsInventoryFiles = true;
+            hosts.onEach(storage -> storage.directory().allowInventoryFile());
         }
         if (own.isPresent() && own.get().isLive() && session.controller().isPresent()) {
             if (readiness.ready()) {

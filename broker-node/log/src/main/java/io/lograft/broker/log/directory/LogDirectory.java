@@ -2,18 +2,17 @@ package io.lograft.broker.log.directory;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.CorruptLogException;
-import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.TruncatedLogArchive;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
 import io.lograft.broker.log.io.DirectoryNameTruncator;
-import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.broker.log.recovery.LogCheckpoints;
 import io.lograft.broker.log.recovery.LogRecovery;
 import io.lograft.broker.log.recovery.RepairedLog;
 import io.lograft.model.FlushMode;
@@ -22,28 +21,25 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The files of one log directory: creates, opens and deletes its partition logs. This process holds the directory's
- * lock. An instance is used by one thread at a time, but several may call {@link #openPartition} for different
- * partitions before the {@link #checkpoints} first change. Each open log is owned by its partition's event loop.
+ * The files of one log directory: creates, opens and deletes its partition logs, and lists them in its {@link
+ * LogInventory}. This process holds the directory's lock. An instance is used by one thread at a time, but several may
+ * open or create different logs at once. Each open log is owned by its partition's event loop.
  *
  * <p>At startup, call {@link #open}, check {@link #identity} and {@link #lastStop}, and call {@link #beginWriting}.
- * Then call {@link #openPartition} for each of {@link #partitions}, and call {@link #lossesReported} once the cluster
- * no longer relies on records that a crash may have lost here. For a clean shutdown, close each log cleanly, write the
- * {@link #checkpoints}, and call {@link #closeCleanly}.
+ * Then call {@link #openPartition} for each of the {@link #logs}, and call {@link #lossesReported} once the cluster
+ * no longer relies on records that may be lost here. For a clean shutdown, close each log cleanly, and call {@link
+ * #writeCheckpoints} and {@link #closeCleanly}.
  *
  * <p>A process may crash again before it reports such a loss. So the evidence is kept until {@link #lossesReported}:
- * the old boot id after a machine crash, and the absence of the clean-shutdown marker.
+ * the old boot id after a machine crash, the absence of the clean-shutdown marker, and the entries of missing logs.
  */
 public final class LogDirectory implements AutoCloseable {
 
@@ -75,10 +71,10 @@ public final class LogDirectory implements AutoCloseable {
     private final String cacheId;
 
     private final LastStop lastStop;
-    private final DirectoryCheckpoints checkpoints;
+    private final MetaPropertiesFile meta;
+    private final LogInventory inventory;
     private final DirectoryJournals journals;
     private final Set<TopicPartition> repaired = new TreeSet<>();
-    private Optional<Identity> identity;
     private boolean hasFailed;
     private boolean isLossKnown;
 
@@ -92,15 +88,15 @@ public final class LogDirectory implements AutoCloseable {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
-        this.identity = MetaPropertiesFile.read(store);
+        this.meta = new MetaPropertiesFile(store);
         String recorded = AtomicFileIo.readText(store, BOOT_ID);
         // Versions before 0.5.0 have recorded the boot alone.
         this.lastStop = new LastStop(
                 store.exists(CLEAN), !bootId.isEmpty() && (recorded.equals(cacheId) || recorded.equals(bootId)));
-        this.checkpoints = DirectoryCheckpoints.read(store);
+        this.inventory = new LogInventory(store, meta);
         AtomicFileIo.readText(store, REPAIRED)
                 .lines()
-                .forEach(line -> parse(line).ifPresent(repaired::add));
+                .forEach(line -> LogFolder.parse(line).map(LogFolder::partition).ifPresent(repaired::add));
     }
 
     /**
@@ -139,13 +135,20 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Returns the identity, or empty if the directory has never been formatted. */
     public Optional<Identity> identity() {
-        return identity;
+        return meta.identity();
     }
 
     /** Records the identity durably: the first time, and when the broker's epoch is new. */
     public void recordIdentity(Identity newIdentity) throws IOException {
-        MetaPropertiesFile.write(store, newIdentity);
-        identity = Optional.of(newIdentity);
+        meta.recordIdentity(newIdentity);
+    }
+
+    /**
+     * Converts the directory with the next write of its inventory. Call it only once the cluster cannot go back to a
+     * version that knows only the checkpoints by name.
+     */
+    public void allowInventoryFile() {
+        inventory.allowConversion();
     }
 
     public LastStop lastStop() {
@@ -154,7 +157,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Removes the mark of the clean stop, durably. Before this nothing may be written. */
     public void beginWriting() throws IOException {
-        isLossKnown = identity.isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
+        isLossKnown = identity().isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
         if (isLossKnown) {
             AtomicFileIo.replaceText(store, BOOT_ID, cacheId);
         }
@@ -165,6 +168,7 @@ public final class LogDirectory implements AutoCloseable {
             }
         }
         store.syncDirectory("");
+        inventory.writeIfDue();
     }
 
     /**
@@ -172,6 +176,8 @@ public final class LogDirectory implements AutoCloseable {
      * relies on them.
      */
     public void lossesReported() throws IOException {
+        inventory.forgetMissing();
+        inventory.writeIfDue();
         if (!repaired.isEmpty() && store.delete(REPAIRED)) {
             store.syncDirectory("");
         }
@@ -181,85 +187,39 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * The partition directories, except those awaiting deletion.
-     *
-     * @param topics their topic ids
-     * @param damaged those whose topic id file is missing or damaged; these are lost
-     * @param unreadable those that cannot be read, with the cause; their files may be intact
-     */
-    public record Inventory(
-            SequencedMap<TopicPartition, TopicId> topics,
-            List<TopicPartition> damaged,
-            SequencedMap<TopicPartition, IOException> unreadable) {}
+    // ---- what the directory holds
 
-    /** Scans all partition directories. */
-    public Inventory inventory() throws IOException {
-        Inventory found = new Inventory(new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
-        for (TopicPartition name : names()) {
-            try {
-                topicOf(name)
-                        .ifPresentOrElse(
-                                topic -> found.topics().put(name, topic),
-                                () -> found.damaged().add(name));
-            } catch (IOException failed) {
-                if (DiskFault.of(failed) != DiskFault.FILE) {
-                    throw failed;
-                }
-                found.unreadable().put(name, failed);
-            }
-        }
-        return found;
+    /** Returns the logs in this state, also those that may not open. */
+    public List<InventoryEntry> logs(LogFolder.State state) throws IOException {
+        return inventory.entries(state);
     }
 
-    /**
-     * Returns the names that have a checkpoint, but no partition directory. Such a log was removed by hand, unless
-     * a crash or a version before 0.6.0 has left the checkpoint without calling
-     * {@link DirectoryCheckpoints#dropRecoveryPoints}.
-     */
-    public Set<TopicPartition> missingPartitions() throws IOException {
-        Set<TopicPartition> missing = new TreeSet<>(checkpoints.namesWithRecoveryPoint());
-        names().forEach(missing::remove);
-        return missing;
+    /** Returns the logs and copies that were listed at startup, but had no folder. Their records are lost. */
+    public List<InventoryEntry> missingLogs() throws IOException {
+        return inventory.missing();
     }
 
-    /** The partitions of {@link #inventory} that have a topic id. */
-    public SequencedMap<TopicPartition, TopicId> partitions() throws IOException {
-        return inventory().topics();
+    /** Returns the log with this name, or empty if the name is free. A listed log counts even if its folder is gone. */
+    public Optional<InventoryEntry> find(TopicPartition name) throws IOException {
+        LogFolder folder = LogFolder.inUse(name);
+        return store.exists(folder.name()) ? Optional.of(inventory.refresh(folder)) : inventory.find(folder);
     }
 
-    /** The topic id in a partition's directory; empty if it is missing or damaged. */
-    public Optional<TopicId> topicOf(TopicPartition name) throws IOException {
-        return new LogFolderFiles(store, name.toString()).readTopic();
-    }
-
-    /** Returns true if this log directory contains a partition directory, whatever its contents. */
+    /** Returns true if this log directory contains the folder of a log in use, whatever its contents. */
     public boolean hasPartitions() throws IOException {
-        return !names().isEmpty();
+        return !LogFolder.list(store, LogFolder.State.IN_USE::equals).isEmpty();
     }
 
-    private List<TopicPartition> names() throws IOException {
-        List<TopicPartition> names = new ArrayList<>();
-        for (String name : store.list("")) {
-            Optional<TopicPartition> partition = parse(name);
-            if (partition.isPresent() && store.isDirectory(name)) {
-                names.add(partition.get());
-            }
-        }
-        return names;
+    /** Returns the damage that the directory has mended by itself since the last call, for the broker's log. */
+    public List<String> takeWarnings() {
+        return inventory.takeWarnings();
     }
 
-    private static Optional<TopicPartition> parse(String name) {
-        int dash = name.lastIndexOf('-');
-        if (dash <= 0 || dash == name.length() - 1) {
-            return Optional.empty();
-        }
-        String number = name.substring(dash + 1);
-        boolean isNumber = number.length() <= 9 && number.chars().allMatch(c -> c >= '0' && c <= '9');
-        return isNumber
-                ? Optional.of(new TopicPartition(name.substring(0, dash), Integer.parseInt(number)))
-                : Optional.empty();
+    public SetAsideLogs setAsideLogs() {
+        return new SetAsideLogs(store, inventory, journals);
     }
+
+    // ---- opening and creating
 
     /**
      * Opens a partition's log; replays the journal and recovers it where the last stop was not clean.
@@ -267,11 +227,34 @@ public final class LogDirectory implements AutoCloseable {
      * @throws CorruptLogException if the replica is lost
      */
     public PartitionLog openPartition(TopicPartition name, LogConfig config, long nowMs) throws IOException {
-        return recovery(name).open(name, config, nowMs);
+        return openLog(LogFolder.inUse(name), config, nowMs);
     }
 
-    private LogRecovery recovery(TopicPartition name) {
-        return new LogRecovery(store, name.toString(), journals, checkpoints.forRecovery(name, lastStop.isClean()));
+    /** Opens the log or the copy in this folder, like {@link #openPartition}. */
+    public PartitionLog openLog(LogFolder folder, LogConfig config, long nowMs) throws IOException {
+        InventoryEntry log = inventory.refresh(folder);
+        LogFolderFiles files = new LogFolderFiles(store, folder.name());
+        if (log.topic().isPresent() && files.restoreMetadata(log.topic().get())) {
+            inventory.warn(
+                    folder.name() + "/partition.metadata is missing or damaged, and is restored from the inventory");
+        }
+        if (files.readTopic().isEmpty()) {
+            throw new CorruptLogException(folder.name(), 0, 0, "partition.metadata does not identify its topic");
+        }
+        return recovery(log).open(folder.partition(), config, nowMs);
+    }
+
+    private LogRecovery recovery(InventoryEntry log) {
+        InventoryEntry.Offsets offsets = log.offsets();
+        return new LogRecovery(
+                store,
+                log.folder().name(),
+                journals,
+                new LogCheckpoints(
+                        lastStop.isClean(),
+                        offsets.recoveryPoint(),
+                        offsets.highWatermark(),
+                        offsets.logStartOffset()));
     }
 
     /**
@@ -292,7 +275,8 @@ public final class LogDirectory implements AutoCloseable {
                     repaired.stream().map(TopicPartition::toString).collect(Collectors.joining("\n")));
             LogRecovery.Archive archive =
                     offset -> new LogFolderFiles(store, name.toString()).archiveFrom(name, offset);
-            return Optional.of(recovery(name).repair(damage, archive, nowMs));
+            return Optional.of(
+                    recovery(inventory.refresh(LogFolder.inUse(name))).repair(damage, archive, nowMs));
         }
     }
 
@@ -305,8 +289,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates an empty log durably, at the cost of three fsyncs. The name must be free. Several threads may create logs
-     * concurrently, as long as nothing else uses this directory.
+     * Creates an empty log durably, at the cost of three fsyncs. The name must be free. Call {@link #requireListed}
+     * before the log takes a record.
      */
     public PartitionLog createPartition(TopicPartition name, TopicId topicId, FlushMode mode, LogConfig config)
             throws IOException {
@@ -319,15 +303,23 @@ public final class LogDirectory implements AutoCloseable {
         }
         LogFolderFiles files = new LogFolderFiles(store, unfinished);
         files.createEmpty(topicId, mode);
-        // A checkpoint under this name belongs to a log that is gone.
-        if (checkpoints.mayHave(name)) {
+        if (inventory.mayListFormerLog(LogFolder.inUse(name))) {
             files.disownCheckpoints();
         }
         store.syncDirectory(unfinished);
         store.rename(unfinished, name.toString());
         store.syncDirectory("");
+        inventory.put(
+                new InventoryEntry(LogFolder.inUse(name), Optional.of(topicId), InventoryEntry.Offsets.OF_EMPTY_LOG));
         return LogRecovery.openCreated(store, name.toString(), name, config);
     }
+
+    /** Lists a new log durably, so that the loss of its folder is noticed. One write serves all logs created so far. */
+    public void requireListed(TopicPartition name) throws IOException {
+        inventory.writeIfUnlisted(LogFolder.inUse(name));
+    }
+
+    // ---- journals
 
     /** See {@link DirectoryJournals#begin}. */
     public Optional<WriteAheadJournal> beginJournal(int sizeBytesMax) throws IOException {
@@ -349,26 +341,50 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Lists the partition directories, including damaged and archived logs, which also need their journals. */
     private List<String> partitionDirectories() throws IOException {
-        List<String> all = new ArrayList<>();
-        names().forEach(name -> all.add(name.toString()));
-        all.addAll(new DamagedLogQuarantine(store).list().keySet());
-        all.addAll(new TruncatedLogArchive(store).list());
-        return all;
+        return LogFolder.list(store, state -> state != LogFolder.State.COPY).stream()
+                .map(LogFolder::name)
+                .toList();
     }
 
-    /** See {@link DirectoryCheckpoints#write(Map)}. */
-    public void writeCheckpoints(Map<TopicPartition, ReplicaCheckpoint> checkpointed) throws IOException {
-        checkpoints.write(checkpointed);
+    // ---- checkpoints
+
+    /** Takes a log's checkpoint, which the next write of the inventory makes durable. */
+    public void putCheckpoint(TopicPartition name, ReplicaCheckpoint checkpoint) throws IOException {
+        InventoryEntry log = inventory
+                .find(LogFolder.inUse(name))
+                .orElseThrow(() -> new IllegalStateException(name + " has a checkpoint, but is no log of " + store));
+        inventory.put(log.with(InventoryEntry.Offsets.of(checkpoint)));
     }
 
-    /** See {@link DirectoryCheckpoints#highWatermark}. */
+    /**
+     * Writes the checkpoints of these logs, and all other changes of the inventory, durably. Afterwards each log is to
+     * be told ({@link PartitionLog#recorded}).
+     */
+    public void writeCheckpoints(Map<TopicPartition, ReplicaCheckpoint> checkpoints) throws IOException {
+        for (Map.Entry<TopicPartition, ReplicaCheckpoint> each : checkpoints.entrySet()) {
+            putCheckpoint(each.getKey(), each.getValue());
+        }
+        inventory.write();
+        inventory.writeView();
+    }
+
+    /** Returns a log's last checkpointed high watermark, but no offset beyond a later truncation. Returns 0 if there is none. */
     public long highWatermark(TopicPartition name) throws IOException {
-        return checkpoints.highWatermark(name);
+        long checkpointed = inventory
+                .find(LogFolder.inUse(name))
+                .map(log -> log.offsets().highWatermark())
+                .orElse(0L);
+        return Math.min(
+                checkpointed,
+                new LogFolderFiles(store, name.toString()).readTruncationPoint().orElse(checkpointed));
     }
 
-    public DirectoryCheckpoints checkpoints() {
-        return checkpoints;
+    /** Adds these log starts to the checkpoint of a folder that keeps logs for an import, durably. */
+    public void writeLogStartsIn(String folder, Map<TopicPartition, Long> starts) throws IOException {
+        CheckpointsByName.addLogStarts(store, folder, starts);
     }
+
+    // ---- the disk
 
     /** The disk itself, for operations on whole files. */
     public FileStore store() {
@@ -390,65 +406,77 @@ public final class LogDirectory implements AutoCloseable {
         return store.reservedBytes();
     }
 
-    /**
-     * Removes a closed or abandoned log durably. Deleting its files may take long, and is left to
-     * {@link DeferredDirectoryDeleter}.
-     */
-    public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
-        checkpoints.dropRecoveryPoints(List.of(name));
-        new DeferredDirectoryDeleter(store)
-                .markForDeletion(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
-        checkpoints.forget(name);
+    // ---- deleting and renaming
+
+    /** Announces the deletion of a closed or abandoned log. The logs that are announced together share one write. */
+    public void unlist(TopicPartition name) throws IOException {
+        inventory.remove(LogFolder.inUse(name));
     }
 
-    /** Gives a closed log a free name, durably. It can be opened under both names while it changes. */
+    /** Records durably which logs have been unlisted or set aside, unless the disk is full. */
+    public void writeRemovals() throws IOException {
+        inventory.writeIfDue();
+    }
+
+    /**
+     * Removes a closed or abandoned log durably, and returns false if it had no folder. Deleting its files may take long,
+     * and is left to {@link DeferredDirectoryDeleter}.
+     */
+    public boolean deletePartition(TopicPartition name, TopicId topicId) throws IOException {
+        return delete(LogFolder.inUse(name), topicId);
+    }
+
+    private boolean delete(LogFolder folder, TopicId topicId) throws IOException {
+        inventory.remove(folder);
+        inventory.writeIfDue();
+        if (!store.exists(folder.name())) {
+            return false;
+        }
+        TopicPartition name = folder.partition();
+        new DeferredDirectoryDeleter(store)
+                .markForDeletion(folder.name(), name.topic(), "-" + name.partition() + "." + topicId);
+        return true;
+    }
+
+    /** Gives a closed log a free name, durably. */
     public void renamePartition(TopicPartition from, TopicPartition to) throws IOException {
         journals.keepFor(from.toString());
-        checkpoints.beginRename(from, to);
-        try {
-            checkpoints.write();
-            store.rename(from.toString(), to.toString());
-            store.syncDirectory("");
-        } catch (IOException failed) {
-            if (!store.exists(from.toString())) {
-                store.rename(to.toString(), from.toString());
-            }
-            checkpoints.undoRename(from, to);
-            throw failed;
-        }
-        checkpoints.forget(from);
+        inventory.rename(inventory.refresh(LogFolder.inUse(from)), LogFolder.inUse(to));
     }
 
-    /**
-     * Removes a closed or abandoned log like {@link #deletePartition}, but hands its files to the
-     * {@link DamagedLogQuarantine} instead of deleting them. Returns the new name of their directory.
-     */
-    public String setAside(TopicPartition name, TopicId topicId, DamagedLogQuarantine.Reason reason)
-            throws IOException {
-        journals.keepFor(name.toString());
-        String renamed = new DamagedLogQuarantine(store).adopt(name.toString(), name, topicId, reason);
-        checkpoints.forget(name);
-        // This comes last, because the recovery point may be the only proof that the log is damaged.
-        checkpoints.dropRecoveryPoints(List.of(name));
-        return renamed;
-    }
+    // ---- the copies of moves
 
-    /**
-     * Moves the {@link DamagedLogQuarantine} of a partition to the {@link TruncatedLogArchive}, if they are older than an
-     * unclean election. Returns their new names.
-     */
-    public List<String> keepDamaged(TopicPartition name, TopicId topicId, int uncleanEpoch) throws IOException {
-        List<String> kept = new ArrayList<>();
-        for (Map.Entry<String, PartitionId> log :
-                new DamagedLogQuarantine(store).list().entrySet()) {
-            if (log.getValue().equals(new PartitionId(topicId, name.partition()))
-                    && DamagedLogQuarantine.Reason.of(log.getKey()) == DamagedLogQuarantine.Reason.DAMAGED
-                    && new LogFolderFiles(store, log.getKey()).readLastEpoch() < uncleanEpoch) {
-                journals.keepFor(log.getKey());
-                kept.add(new TruncatedLogArchive(store).adopt(log.getKey(), name, topicId));
+    /** Lists a move's complete copy with its checkpoint, durably. An earlier copy under a former name is deleted. */
+    public void addCopy(TopicPartition name, TopicId topicId, ReplicaCheckpoint checkpoint) throws IOException {
+        InventoryEntry copy = new InventoryEntry(
+                LogFolder.ofCopy(name, topicId), Optional.of(topicId), InventoryEntry.Offsets.of(checkpoint));
+        inventory.put(copy);
+        for (InventoryEntry other : logs(LogFolder.State.COPY)) {
+            if (other.id().equals(copy.id()) && !other.equals(copy)) {
+                delete(other.folder(), topicId);
             }
         }
-        return kept;
+        inventory.write();
+    }
+
+    /** Returns the partition's complete copy, if a move has left one. */
+    public Optional<InventoryEntry> findCopy(PartitionId id) throws IOException {
+        for (InventoryEntry copy : logs(LogFolder.State.COPY)) {
+            if (copy.id().equals(Optional.of(id)) && store.exists(copy.folder().name())) {
+                return Optional.of(copy);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Makes a copy the log with this free name, durably. Its topic may have been renamed since the move. */
+    public void promoteCopy(InventoryEntry copy, TopicPartition name) throws IOException {
+        inventory.rename(copy, LogFolder.inUse(name));
+    }
+
+    /** Removes a copy like {@link #deletePartition}. */
+    public void deleteCopy(InventoryEntry copy) throws IOException {
+        delete(copy.folder(), copy.topic().orElseThrow());
     }
 
     private void deleteTree(String directory) throws IOException {
@@ -457,6 +485,8 @@ public final class LogDirectory implements AutoCloseable {
         }
         store.delete(directory);
     }
+
+    // ---- closing
 
     /** Marks the directory as one whose fsync failed under this boot id; as far as the disk still lets it. */
     public void markFailed() {

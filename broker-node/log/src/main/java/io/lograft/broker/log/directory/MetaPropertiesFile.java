@@ -13,38 +13,65 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads and writes {@code meta.properties}, which identifies the cluster and the broker that a log directory belongs
- * to.
+ * to. It also marks a directory that is converted to an {@link InventoryFile}. Versions up to 0.6.0 drop that mark when
+ * they register, so an inventory that they have not kept up is never read.
  */
 final class MetaPropertiesFile {
     private static final String META = "meta.properties";
     private static final String CRC_KEY = "crc=";
+    private static final String INVENTORY_KEY = "inventory";
 
-    private MetaPropertiesFile() {}
+    private final FileStore store;
+    private Optional<Identity> identity = Optional.empty();
+    private boolean hasInventory;
 
-    /** Reads the identity, or returns empty if the directory has never been formatted. */
-    static Optional<Identity> read(FileStore store) throws IOException {
-        if (!store.exists(META)) {
-            return Optional.empty();
+    /** Reads the file, if the directory has been formatted. */
+    MetaPropertiesFile(FileStore store) throws IOException {
+        this.store = store;
+        if (store.exists(META)) {
+            parse(AtomicFileIo.readText(store, META));
         }
-        String text = AtomicFileIo.readText(store, META);
+    }
+
+    private void parse(String text) throws IOException {
         Properties fields = new Properties();
-        fields.load(new StringReader(text));
         try {
+            fields.load(new StringReader(text));
             requireChecksum(text, fields);
-            return Optional.of(new Identity(
+            identity = Optional.of(new Identity(
                     required(fields, "cluster.id"),
                     required(fields, "directory.id"),
                     Integer.parseInt(required(fields, "broker.id")),
                     Long.parseLong(required(fields, "broker.epoch"))));
+            hasInventory = fields.containsKey(INVENTORY_KEY);
         } catch (IllegalArgumentException damaged) {
             throw new IOException(store + "/" + META + " is damaged: " + damaged.getMessage(), damaged);
         }
     }
 
-    static void write(FileStore store, Identity identity) throws IOException {
-        String text = "version=2\ncluster.id=" + identity.clusterId() + "\ndirectory.id="
-                + identity.directoryId() + "\nbroker.id=" + identity.brokerId() + "\nbroker.epoch="
-                + identity.brokerEpoch() + "\n";
+    Optional<Identity> identity() {
+        return identity;
+    }
+
+    boolean hasInventory() {
+        return hasInventory;
+    }
+
+    void recordIdentity(Identity newer) throws IOException {
+        write(newer, hasInventory);
+        identity = Optional.of(newer);
+    }
+
+    /** Marks a formatted directory as converted, durably. */
+    void recordInventory() throws IOException {
+        write(identity.orElseThrow(), true);
+        hasInventory = true;
+    }
+
+    private void write(Identity owner, boolean isConverted) throws IOException {
+        String text = "version=2\ncluster.id=" + owner.clusterId() + "\ndirectory.id=" + owner.directoryId()
+                + "\nbroker.id=" + owner.brokerId() + "\nbroker.epoch=" + owner.brokerEpoch() + "\n"
+                + (isConverted ? INVENTORY_KEY + "=true\n" : "");
         AtomicFileIo.replaceText(store, META, text + crcLine(text));
     }
 

@@ -40,7 +40,8 @@ public final class CheckpointFile {
         store.rename(path + ".tmp", path);
     }
 
-    static String format(List<String> entries) {
+    /** Returns the text of a file with these entries. */
+    public static String format(List<String> entries) {
         StringBuilder text = new StringBuilder();
         text.append(VERSION).append('\n').append(entries.size()).append('\n');
         for (String entry : entries) {

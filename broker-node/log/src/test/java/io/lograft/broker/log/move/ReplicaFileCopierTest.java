@@ -3,6 +3,7 @@ package io.lograft.broker.log.move;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -71,9 +72,15 @@ final class ReplicaFileCopierTest {
         });
     }
 
+    private static List<PartitionId> copiesIn(FileStore disk) throws IOException {
+        return LogFolder.list(disk, LogFolder.State.COPY::equals).stream()
+                .flatMap(copy -> copy.id().stream())
+                .toList();
+    }
+
     private String promoted(String path) throws IOException {
         if (!to.exists(NAME.toString())) {
-            futures.promote(NAME, TOPIC, NAME);
+            to.rename(LogFolder.ofCopy(NAME, TOPIC).name(), NAME.toString());
         }
         return new String(AtomicFileIo.read(to, path), StandardCharsets.UTF_8);
     }
@@ -121,7 +128,7 @@ final class ReplicaFileCopierTest {
         ReplicaFileCopier copy =
                 new ReplicaFileCopier(new ReplicaFileCopier.Route(NAME, TOPIC, from, to), bytes -> false);
         assertThatThrownBy(() -> copy.finish(false)).hasMessageContaining("abandoned");
-        assertThat(futures.list()).isEmpty();
+        assertThat(copiesIn(to)).isEmpty();
         futures.markUnfinishedForDeletion();
         assertThat(new DeferredDirectoryDeleter(to).delete(() -> false)).isEqualTo(1);
         assertThat(to.list("")).isEmpty();
@@ -134,10 +141,9 @@ final class ReplicaFileCopierTest {
         ReplicaFileCopier.Route route = new ReplicaFileCopier.Route(longest, TOPIC, from, to);
         new ReplicaFileCopier(route, bytes -> true).finish(false);
         // A later process knows the name from the directory alone.
-        futures.markForDeletion(futures.list().get(new PartitionId(TOPIC, 9_999)), TOPIC);
-        assertThat(futures.list()).isEmpty();
+        assertThat(copiesIn(to)).containsExactly(new PartitionId(TOPIC, 9_999));
         new ReplicaFileCopier(route, bytes -> true).finish(false);
-        futures.promote(longest, TOPIC, longest);
+        to.rename(LogFolder.ofCopy(longest, TOPIC).name(), longest.toString());
         new DeferredDirectoryDeleter(to).delete(() -> false);
         assertThat(to.list("")).containsExactly(longest.toString());
     }
@@ -154,13 +160,13 @@ final class ReplicaFileCopierTest {
             disk.crash(loss, operations);
             FutureReplicas after = new FutureReplicas(disk);
             after.markUnfinishedForDeletion();
-            Map<PartitionId, TopicPartition> found = after.list();
+            List<PartitionId> found = copiesIn(disk);
             if (isFinished) {
-                assertThat(found).containsOnlyKeys(new PartitionId(TOPIC, 3));
+                assertThat(found).containsExactly(new PartitionId(TOPIC, 3));
             }
             if (!found.isEmpty()) {
                 whole++;
-                after.promote(NAME, TOPIC, NAME);
+                disk.rename(LogFolder.ofCopy(NAME, TOPIC).name(), NAME.toString());
                 for (String path : List.of(FIRST, SECOND, INDEX)) {
                     assertThat(AtomicFileIo.read(disk, path)).isEqualTo(AtomicFileIo.read(from, path));
                 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.damage;
 
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -26,15 +27,12 @@ final class DamageInjector {
     private final DamagedCluster cluster;
     private final SimWorld world;
     private final Set<ObservedDisk> doubtful;
-    /** Without both of its checkpoints, a whole log lies above the recovery point. */
-    private final String sparedCheckpoint;
 
     /** Only the replicas on the {@code doubtful} disks may lose their end or identity. */
     DamageInjector(DamagedCluster cluster, Set<ObservedDisk> doubtful) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.doubtful = doubtful;
-        this.sparedCheckpoint = world.chance(0.5) ? ObservedDisk.RECOVERY_POINTS : ObservedDisk.HIGH_WATERMARKS;
     }
 
     /** Damages some segments of each partition, and some other files. */
@@ -52,8 +50,11 @@ final class DamageInjector {
 
     /** Damages files other than segments. Each kind of file has the same chance, however many there are of it. */
     void strikeSideFiles(ObservedDisk disk) {
-        Stream<String> shared =
-                disk.paths("").stream().filter(path -> path.endsWith("-checkpoint") || path.endsWith(".journal"));
+        Stream<String> shared = disk.paths("").stream()
+                .filter(path -> path.endsWith("-checkpoint")
+                        || path.equals(InventoryFile.NAME)
+                        || path.equals(InventoryFile.COPY_NAME)
+                        || path.endsWith(".journal"));
         Map<String, List<String>> kinds = Stream.concat(
                         shared, cluster.partitionNames().stream().flatMap(partition -> disk.paths(partition).stream()))
                 .filter(path -> !path.contains(".log") && !path.endsWith(".swap"))
@@ -97,13 +98,13 @@ final class DamageInjector {
         if (path.endsWith("/partition.metadata") || path.endsWith("/leader-epoch-checkpoint")) {
             return doubtful.contains(disk);
         }
-        if (path.contains("/compaction-checkpoint")) {
+        if (path.contains("/compaction-checkpoint") || path.startsWith(InventoryFile.NAME)) {
             // One of the two files must stay intact and current.
             String first = path.replace("-copy", "");
             return Arrays.equals(disk.read(first), disk.read(first + "-copy"));
         }
         // A damaged truncation point lowers the recovery point to 0.
-        return !path.equals(sparedCheckpoint) && !path.endsWith("/truncation-point");
+        return !path.endsWith("/truncation-point");
     }
 
     private boolean isRepairable(ObservedDisk disk, String partition, long checkpointed, FileDamage damage) {

@@ -7,6 +7,7 @@ import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.RepairMistakes;
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimProcess;
@@ -88,7 +89,7 @@ enum DamageMistake {
     void beforeStartWithDoubtfulEnd(ObservedDisk disk) {
         if (this == DOUBTFUL_END_TRUSTED) {
             Stream.concat(
-                            disk.paths("").stream().filter(path -> path.endsWith("-checkpoint")),
+                            disk.paths("").stream().filter(path -> path.startsWith(InventoryFile.NAME)),
                             disk.paths(DamagedCluster.EVENTS_NAME).stream()
                                     .filter(path -> !path.endsWith(".log") && !path.endsWith(".metadata")))
                     .forEach(path -> disk.suffer(FileDamage.deletion(path)));

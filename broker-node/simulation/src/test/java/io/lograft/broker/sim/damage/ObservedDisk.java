@@ -12,7 +12,6 @@ import io.lograft.broker.sim.SimMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -23,13 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** One broker's disk as the oracle sees it: what was written to it, and which batches are still intact. */
 final class ObservedDisk {
-    static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
-    static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     private static final int NEWEST_JOURNAL_WRITES = 2;
 
     private record Place(String partition, long offset) {}
@@ -118,12 +113,13 @@ final class ObservedDisk {
         if (files().exists(partition + "/truncation-point")) {
             return 0;
         }
-        Pattern entry = Pattern.compile("(?m)^" + partition.replace('-', ' ') + " (\\d+)$");
-        return Stream.of(RECOVERY_POINTS, HIGH_WATERMARKS)
-                .map(path -> entry.matcher(new String(read(path), StandardCharsets.ISO_8859_1)))
-                .mapToLong(line -> line.find() ? Long.parseLong(line.group(1)) : 0)
-                .min()
-                .orElseThrow();
+        try {
+            return disk().checkpointed(partition)
+                    .map(offsets -> Math.min(offsets.recoveryPoint(), offsets.highWatermark()))
+                    .orElse(0L);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     void suffer(FileDamage damage) {

@@ -1,6 +1,6 @@
 package io.lograft.broker.sim.damage;
 
-import io.lograft.broker.log.DamagedLogQuarantine;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.PartitionLog;
@@ -87,7 +87,8 @@ final class ReplicaAudit {
             if (replica.view().lastStableOffset() != committed.end()) {
                 return Optional.of(name + " has " + replica.view() + ", and the end is " + committed.end());
             }
-            if (cluster.disk(broker).paths("").stream().anyMatch(path -> path.endsWith(DamagedLogQuarantine.SUFFIX))) {
+            if (cluster.disk(broker).paths("").stream()
+                    .anyMatch(path -> path.endsWith(LogFolder.State.DAMAGED.suffix()))) {
                 return Optional.of(name + " keeps a log that no replica needs");
             }
             try {
