@@ -452,6 +452,7 @@ type Partition = Partial<Uploads> & {
   replicas: number[];
   isr: number[];
   eligible: number[];
+  doubtful: number[];
   logStart: number | null;
   highWatermark: number | null;
   lastStableOffset: number | null;

@@ -122,10 +122,13 @@ function queues({ rows, unknownCount }) {
 
 /** @param {string} name @param {PartitionRow[]} rows */
 function partitions(name, rows) {
+  /** @param {PartitionRow} one @param {number} id */
+  const standing = (one, id) =>
+    one.eligible.includes(id) ? ", but eligible" : one.doubtful.includes(id) ? ", and doubtful since its restart" : "";
   /** @param {PartitionRow} one */
   const replicas = (one) =>
     one.replicas.flatMap((id) => [
-      one.isr.includes(id) ? id : el("s", { class: "bad", title: `Broker ${id} is not in sync` }, id),
+      one.isr.includes(id) ? id : el("s", { class: "bad", title: `Broker ${id} is not in sync${standing(one, id)}` }, id),
       " ",
     ]);
   const isHeldBack = rows.some((one) => one.lastStableOffset !== one.highWatermark);

@@ -10,7 +10,8 @@ package io.lograft.client;
 public enum Acks {
     /**
      * The record is committed: all in-sync replicas have it, and they are at least {@code min.insync.replicas}. With
-     * {@code flush.mode=commit} it is also on their disks.
+     * {@code flush.mode=commit} it is also on their disks. With {@code quorum}, one of three or more may not
+     * have fsynced it.
      */
     ALL,
     /** The record is in the leader's log. A failure may lose it. */

@@ -79,6 +79,7 @@ final class AdminProtoConverter {
                 List.copyOf(partition.getReplicasList()),
                 List.copyOf(partition.getIsrList()),
                 List.copyOf(partition.getEligibleList()),
+                List.copyOf(partition.getDoubtfulList()),
                 partition.hasLastUncleanEpoch() ? partition.getLastUncleanEpoch() : -1,
                 partition.hasLogState()
                         ? Optional.of(log(partition.getLogState(), new OffsetGaps(partition.getOffsetGapsList())))
@@ -174,7 +175,8 @@ final class AdminProtoConverter {
                 result.getPartition(),
                 result.getLeader(),
                 result.getLeaderEpoch(),
-                result.hasFailure() ? Optional.of(exception(result.getFailure())) : Optional.empty());
+                result.hasFailure() ? Optional.of(exception(result.getFailure())) : Optional.empty(),
+                result.getIsClean());
     }
 
     static BrokerDrain drain(int brokerId, DrainBrokerResponse drain) {

@@ -15,8 +15,15 @@ import java.util.Optional;
  *
  * @param leader id of the broker that leads now, -1 for none
  * @param refusal why the election was not held; empty where it was
+ * @param isClean the election was held, and is known to have given up no committed record. Brokers before 0.7.0 do not
+ *     tell
  */
-public record LeaderElection(int partition, int leader, int leaderEpoch, Optional<LograftException> refusal) {
+public record LeaderElection(
+        int partition, int leader, int leaderEpoch, Optional<LograftException> refusal, boolean isClean) {
+    /** Creates the outcome of an election that is not known to be clean. */
+    public LeaderElection(int partition, int leader, int leaderEpoch, Optional<LograftException> refusal) {
+        this(partition, leader, leaderEpoch, refusal, false);
+    }
 
     /**
      * The kinds of election.
@@ -30,7 +37,8 @@ public record LeaderElection(int partition, int leader, int leaderEpoch, Optiona
         PREFERRED,
         /**
          * Elects any live replica for a partition without a leader. Committed records may be lost permanently, so use
-         * it only if the replicas that have them will not return.
+         * it only if the replicas that have them will not return. If the live replicas suffice for a clean
+         * election, that one is held instead.
          */
         UNCLEAN
     }

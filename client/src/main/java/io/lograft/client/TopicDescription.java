@@ -48,6 +48,8 @@ public record TopicDescription(
      * @param replicas ids of brokers in assignment order; the first is the preferred leader
      * @param isr the in-sync set
      * @param eligible replicas outside the in-sync set that are known to hold every committed record
+     * @param doubtful replicas outside the in-sync set that held every committed record until their brokers restarted.
+     *     If no replica that is in sync or eligible is live, an election compares their logs
      * @param lastUncleanEpoch the last leader epoch whose leader may have lacked committed records, -1 for none
      * @param log empty where the leader did not answer, or was not asked
      * @param reassignment empty where the replicas stay as they are
@@ -61,10 +63,38 @@ public record TopicDescription(
             List<Integer> replicas,
             List<Integer> isr,
             List<Integer> eligible,
+            List<Integer> doubtful,
             int lastUncleanEpoch,
             Optional<Log> log,
             Optional<Reassignment> reassignment,
             List<Replica> replicaStates) {
+        /** Creates a partition without doubtful replicas. */
+        public Partition(
+                int number,
+                int leader,
+                int leaderEpoch,
+                int partitionEpoch,
+                List<Integer> replicas,
+                List<Integer> isr,
+                List<Integer> eligible,
+                int lastUncleanEpoch,
+                Optional<Log> log,
+                Optional<Reassignment> reassignment,
+                List<Replica> replicaStates) {
+            this(
+                    number,
+                    leader,
+                    leaderEpoch,
+                    partitionEpoch,
+                    replicas,
+                    isr,
+                    eligible,
+                    List.of(),
+                    lastUncleanEpoch,
+                    log,
+                    reassignment,
+                    replicaStates);
+        }
 
         /** Returns true if a replica is out of sync. Replicas that a reassignment is adding do not count yet. */
         public boolean isUnderReplicated() {

@@ -98,11 +98,11 @@ final class TopicsToolFormatter {
                 + "\n";
     }
 
-    /** Formats a topic's settings. The default flush mode is omitted, because scripts copy these settings to Kafka. */
+    /** Formats a topic's settings. Either default flush mode is omitted, because scripts copy these settings to Kafka. */
     private static String configs(TopicJson.Described topic) {
         return topic.configs().entrySet().stream()
                 .map(config -> config.getKey() + "=" + TerminalEscaper.escapeLine(config.getValue()))
-                .filter(setting -> !setting.equals("flush.mode=commit"))
+                .filter(setting -> !setting.matches("flush[.]mode=(commit|quorum)"))
                 .collect(Collectors.joining(","));
     }
 
@@ -123,7 +123,7 @@ final class TopicsToolFormatter {
                 + "\tReplicas: " + list(partition.replicas())
                 + "\tIsr: " + list(partition.isr())
                 + "\tElr: " + list(partition.eligible())
-                + "\tLastKnownElr: "
+                + "\tLastKnownElr: " + list(partition.doubtful())
                 + "\n";
     }
 

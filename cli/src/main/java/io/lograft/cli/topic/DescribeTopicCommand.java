@@ -156,6 +156,10 @@ final class DescribeTopicCommand extends ConnectedCommand {
                         cell(partition, TopicDescription.Log::sizeBytes),
                         ClusterJson.state(partition, findings.ofPartition(topic, partition))));
         out.print(table);
+        shown(topic).stream().filter(TopicDescription.Partition::isOffline).forEach(partition -> {
+            printCandidates(out, partition, "eligible", partition.eligible());
+            printCandidates(out, partition, "doubtful", partition.doubtful());
+        });
         printRemote(out, shown(topic));
         unexplained(topic)
                 .forEach(finding -> out.println("partition "
@@ -165,6 +169,15 @@ final class DescribeTopicCommand extends ConnectedCommand {
                 .forEach(partition -> out.println("partition " + partition.number()
                         + " has an open transaction; its last stable offset is "
                         + cell(partition, TopicDescription.Log::lastStableOffset)));
+    }
+
+    /** Prints the replicas outside the ISR that the election of an offline partition depends on. */
+    private static void printCandidates(
+            CommandOutputStream out, TopicDescription.Partition partition, String standing, List<Integer> brokers) {
+        if (!brokers.isEmpty()) {
+            out.println("partition " + partition.number() + " has " + standing + " replicas: "
+                    + TextTable.numbers(brokers));
+        }
     }
 
     private boolean has(Problem kind, TopicDescription topic, TopicDescription.Partition partition) {

@@ -36,7 +36,8 @@ final class ElectLeaderCommand extends ConnectedCommand {
     @Option(
             names = "--unclean",
             description = "Let a live replica lead a partition without leader, though COMMITTED RECORDS MAY BE LOST. "
-                    + "Use it only if the replicas that have them will not come back.")
+                    + "Use it only if the replicas that have them will not come back. The election is clean if the"
+                    + " live replicas suffice for that.")
     private boolean isUnclean;
 
     @Override
@@ -51,12 +52,16 @@ final class ElectLeaderCommand extends ConnectedCommand {
                 election.partition(),
                 election.leader() < 0 ? "-" : election.leader(),
                 election.leaderEpoch(),
-                election.refusal().map(LograftException::getMessage).orElse("held")));
+                election.refusal()
+                        .map(LograftException::getMessage)
+                        .orElse(isUnclean && election.isClean() ? "held cleanly" : "held")));
         return CliCommandResult.of(json(elections), table).then(() -> {
-            long held = elections.stream().filter(LeaderElection::isHeld).count();
-            if (isUnclean && held > 0) {
+            long unclean = elections.stream()
+                    .filter(election -> election.isHeld() && !election.isClean())
+                    .count();
+            if (isUnclean && unclean > 0) {
                 context.err()
-                        .println("warning: " + Amount.past(held, "leader")
+                        .println("warning: " + Amount.past(unclean, "leader")
                                 + " elected uncleanly; committed records may be lost");
             }
             Optional<LograftException> refusal = elections.stream()
@@ -73,13 +78,14 @@ final class ElectLeaderCommand extends ConnectedCommand {
         return new TopicJson.Elections(
                 topic,
                 isUnclean ? "unclean" : "preferred",
-                elections.stream().map(ElectLeaderCommand::json).toList());
+                elections.stream().map(this::json).toList());
     }
 
-    private static TopicJson.Election json(LeaderElection election) {
+    private TopicJson.Election json(LeaderElection election) {
         return new TopicJson.Election(
                 election.partition(),
                 election.isHeld(),
+                election.isHeld() && (election.isClean() || !isUnclean),
                 election.leader(),
                 election.leaderEpoch(),
                 election.refusal().map(LograftException::code),

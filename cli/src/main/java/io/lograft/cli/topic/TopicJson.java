@@ -40,6 +40,7 @@ public final class TopicJson {
     public record Election(
             int partition,
             boolean held,
+            boolean clean,
             int leader,
             int leaderEpoch,
             Optional<ErrorCode> error,

@@ -296,9 +296,14 @@ class ClusterCommandsTest {
         assertThat(run("topic", "elect-leader", "orders", "--partition", "1", "--unclean", "--output", "json"))
                 .isZero();
         assertThat(out)
-                .isEqualTo("{\"topic\":\"orders\",\"election\":\"unclean\",\"partitions\":[{\"partition\":1,"
-                        + "\"held\":true,\"leader\":3,\"leaderEpoch\":8,\"error\":null,\"message\":null}]}\n");
+                .isEqualTo(
+                        "{\"topic\":\"orders\",\"election\":\"unclean\",\"partitions\":[{\"partition\":1,"
+                                + "\"held\":true,\"clean\":false,\"leader\":3,\"leaderEpoch\":8,\"error\":null,\"message\":null}]}\n");
         assertThat(err).contains("warning: 1 leader was elected uncleanly");
+        assertThat(run("topic", "elect-leader", "orders", "--partition", "3", "--unclean"))
+                .isZero();
+        assertThat(out).contains("held cleanly");
+        assertThat(err).isEmpty();
     }
 
     @Test

@@ -411,6 +411,7 @@ class ToolOutputTest {
                 one,
                 one,
                 List.of(),
+                List.of(),
                 start,
                 end,
                 end,

@@ -36,7 +36,23 @@ class TopicsToolFormatterTest {
     private static List<String> filters(List<Integer> replicas, List<Integer> isr, Optional<Reassignment> move) {
         Optional<Long> none = Optional.empty();
         ClusterJson.Partition partition = new ClusterJson.Partition(
-                0, 1, 0, 0, replicas, isr, List.of(), none, none, none, none, none, none, move, "", Optional.empty());
+                0,
+                1,
+                0,
+                0,
+                replicas,
+                isr,
+                List.of(),
+                List.of(),
+                none,
+                none,
+                none,
+                none,
+                none,
+                none,
+                move,
+                "",
+                Optional.empty());
         return Stream.of(UNDER_REPLICATED, UNDER_MIN, AT_MIN)
                 .filter(option -> TopicsToolFormatter.DescribeFilter.of(new KafkaToolCommandLine(
                                 "kafka-topics.sh", Map.of(option, List.of("")), List.of(), Map.of(), List.of()))

@@ -47,7 +47,7 @@ import java.util.Map;
 /** What changes a {@link FakeCluster}: topics, leaders, brokers and voters. */
 final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
     /** A real broker names these settings for every topic that it has created. */
-    private static final Map<String, String> DURABILITY = Map.of("flush.mode", "commit", "min.insync.replicas", "2");
+    private static final Map<String, String> DURABILITY = Map.of("flush.mode", "quorum", "min.insync.replicas", "2");
 
     private final FakeCluster cluster;
 
@@ -123,6 +123,8 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
                 result.setFailure(FakeBroker.failure(ErrorCode.ELECTION_NOT_NEEDED, "it leads"));
             } else if (partition == 2) {
                 result.setFailure(FakeBroker.failure(ErrorCode.NO_ELIGIBLE_LEADER, "nobody lives"));
+            } else {
+                result.setIsClean(!isUnclean || partition == 3);
             }
             answer.addResults(result);
         }

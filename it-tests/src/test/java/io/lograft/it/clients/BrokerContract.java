@@ -113,7 +113,7 @@ abstract class BrokerContract {
         admin.alterTopic(TOPIC, Map.of(), List.of("max.message.bytes"));
 
         assertThat(admin.describeTopic(TOPIC).configs())
-                .isEqualTo(Map.of("retention.ms", "3600000", "flush.mode", "commit", "min.insync.replicas", "2"));
+                .isEqualTo(Map.of("retention.ms", "3600000", "flush.mode", "quorum", "min.insync.replicas", "2"));
     }
 
     @Test

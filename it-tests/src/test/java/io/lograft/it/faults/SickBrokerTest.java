@@ -158,7 +158,8 @@ class SickBrokerTest {
                     NewTopic.of(PROBES)
                             .withPartitions(TestTopic.PARTITIONS)
                             .withReplication(3)
-                            .withConfig("min.insync.replicas", "1"));
+                            .withConfig("min.insync.replicas", "1")
+                            .withConfig("flush.mode", "commit"));
             writeToAll(kafka);
             int healthy = cluster.admin().describeCluster().controllerId();
             int first = healthy % 3 + 1;

@@ -84,6 +84,8 @@ class PlantedTroublesTest {
                 "offsets.retention.minutes=1",
                 // The planted troubles must last until their alerts have fired.
                 "balance.mode=off",
+                // One hung disk must hold up the writes.
+                "flush.mode=commit",
                 "replica.lag.time.max.ms=3000");
         prometheus = new Prometheus(directory.resolve("prometheus"), brokers);
         cluster = Lograft.connect(brokers.bootstrap());
@@ -349,7 +351,7 @@ class PlantedTroublesTest {
         brokers.kill(List.of(2));
         fires("NoController");
         brokers.restart(List.of(3));
-        operator.sees("partition explain loose:0", "has no leader.* until broker 2 is back");
+        operator.sees("partition explain loose:0", "has no leader: it waits for broker 2,");
         fires("PartitionOffline");
         operator.runs("topic elect-leader loose:0 --unclean");
         fires("UncleanLeader");

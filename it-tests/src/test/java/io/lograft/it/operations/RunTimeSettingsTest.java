@@ -34,11 +34,11 @@ class RunTimeSettingsTest {
         operator.runs("broker config --set min.insync.replicas=1 --set max.connections.per.ip.overrides=127.0.0.2:0");
         assertThat(operator.runs(SETTINGS))
                 .containsPattern("min.insync.replicas +1 +all brokers")
-                .containsPattern("flush.mode +commit +default");
+                .containsPattern("flush.mode +quorum +default");
         assertThatKafkaListenerCloses("127.0.0.2");
 
         restartWithoutFsyncs(1);
-        operator.sees("cluster health", "broker 1: its file has flush.mode=os, but commit applies");
+        operator.sees("cluster health", "broker 1: its file has flush.mode=os, but quorum applies");
         restartWithoutFsyncs(2);
 
         operator.sees(SETTINGS, "flush.mode +os +--set");

@@ -40,6 +40,7 @@ class TopicPoliciesTest {
     void everyPathIsJudged(@TempDir Path directory) throws Exception {
         brokers.start(
                 directory,
+                "flush.mode=commit",
                 "topic.policy.partitions.max=4",
                 "offsets.topic.num.partitions=5",
                 "offsets.topic.replication.factor=2",

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,10 @@ class ReleasedVersionTest {
     }
 
     private void restoreMetadataBackup(Release release, String sdk) throws Exception {
-        broker.startSome(List.of(), directory, unpack(release));
+        String[] withoutFlushMode = Arrays.stream(unpack(release))
+                .filter(setting -> !setting.startsWith("flush.mode="))
+                .toArray(String[]::new);
+        broker.startSome(List.of(), directory, withoutFlushMode);
         Files.move(broker.metadataDirectory(1), directory.resolve("lost-metadata"));
         List<String> arguments = new ArrayList<>(broker.sets(1));
         arguments.add(release.file("metadata.backup").toString());
@@ -168,6 +172,9 @@ class ReleasedVersionTest {
         assertThat(program(release, sdk, "Released", "check", broker.address(1)))
                 .contains("checks passed");
         checkWithKafkasClients(release);
+        assertThat(operator.runs("topic describe __consumer_offsets --all-settings"))
+                .as("an upgraded cluster keeps its default")
+                .containsPattern("flush.mode +commit +default");
         if (release.hasSchemas()) {
             // The backup is older than the topic whose records only the journal has.
             checkSchemas(operator);

@@ -44,7 +44,8 @@ public final class MetadataRecordCodec {
                 stored.getClusterBuilder()
                         .setClusterId(cluster.clusterId())
                         .setMetadataVersion(cluster.metadataVersion())
-                        .setHealsByDefault(cluster.healsByDefault());
+                        .setHealsByDefault(cluster.healsByDefault())
+                        .setQuorumByDefault(cluster.isQuorumByDefault());
             case MetadataRecord.ProducerIdsRecord ids ->
                 stored.getProducerIdsBuilder().setNextProducerId(ids.nextProducerId());
             case MetadataRecord.BrokerRecord broker -> stored.setBroker(broker(broker));
@@ -94,7 +95,8 @@ public final class MetadataRecordCodec {
                 new MetadataRecord.ClusterRecord(
                         stored.getCluster().getClusterId(),
                         stored.getCluster().getMetadataVersion(),
-                        stored.getCluster().getHealsByDefault());
+                        stored.getCluster().getHealsByDefault(),
+                        stored.getCluster().getQuorumByDefault());
             case PRODUCER_IDS ->
                 new MetadataRecord.ProducerIdsRecord(stored.getProducerIds().getNextProducerId());
             case BROKER -> broker(stored.getBroker());

@@ -101,6 +101,7 @@ public enum Feature {
 
     /** Includes the reports of restarted replicas, and a follower's report that its leader lacks committed records. */
     COMPARED_LOGS(9, "elections that compare the logs of restarted replicas"),
+    QUORUM_BY_DEFAULT(9, "`flush.mode=quorum` as the default, but only in a new cluster"),
     LOG_INVENTORY(9, "the inventory of a log directory");
 
     private final int version;

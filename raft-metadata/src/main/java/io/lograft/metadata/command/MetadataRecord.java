@@ -34,11 +34,15 @@ public sealed interface MetadataRecord {
         List<String> removedKeys();
     }
 
-    /** Identity of the cluster and the version of commands and records that all voters know. */
-    record ClusterRecord(String clusterId, int metadataVersion, boolean healsByDefault) implements MetadataRecord {
+    /**
+     * Identity of the cluster, the version of commands and records that all voters know, and the defaults that it has
+     * had since it was founded.
+     */
+    record ClusterRecord(String clusterId, int metadataVersion, boolean healsByDefault, boolean isQuorumByDefault)
+            implements MetadataRecord {
         /** A cluster that was founded before clusters could heal, or does not have that version yet. */
         public ClusterRecord(String clusterId, int metadataVersion) {
-            this(clusterId, metadataVersion, false);
+            this(clusterId, metadataVersion, false, false);
         }
 
         @Override

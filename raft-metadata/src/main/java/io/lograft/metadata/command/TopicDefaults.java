@@ -10,6 +10,6 @@ import io.lograft.model.FlushMode;
  * @param replicationFactor capped at the number of live brokers
  */
 public record TopicDefaults(int partitionCount, int replicationFactor, int minInsyncReplicas, FlushMode flushMode) {
-    /** The defaults that a configuration without these keys has. */
+    /** The defaults of a configuration without these keys. A new cluster has another flush mode. */
     public static final TopicDefaults STANDARD = new TopicDefaults(1, 3, 2, FlushMode.COMMIT);
 }

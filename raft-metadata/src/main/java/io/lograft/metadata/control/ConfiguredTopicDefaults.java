@@ -11,10 +11,21 @@ import java.util.Map;
  * them at any time. So services keep this type, which no command accepts, and {@link #resolve} it for each command. Pure.
  *
  * @param inFile the values that the broker was started with, which may not be those that apply
+ * @param hasFlushMode the configuration sets {@code flush.mode}. Otherwise the one of {@code inFile} is not used
  */
-public record ConfiguredTopicDefaults(TopicDefaults inFile) {
+public record ConfiguredTopicDefaults(TopicDefaults inFile, boolean hasFlushMode) {
     /** Those of a configuration without these keys. */
-    public static final ConfiguredTopicDefaults STANDARD = new ConfiguredTopicDefaults(TopicDefaults.STANDARD);
+    public static final ConfiguredTopicDefaults STANDARD = new ConfiguredTopicDefaults(TopicDefaults.STANDARD, false);
+
+    /** Creates the defaults of a configuration that sets all these values. */
+    public ConfiguredTopicDefaults(TopicDefaults inFile) {
+        this(inFile, true);
+    }
+
+    /** Returns the flush mode that the configuration means in this cluster. */
+    public FlushMode fileFlushMode(ClusterImage image) {
+        return hasFlushMode ? inFile.flushMode() : image.defaultFlushMode();
+    }
 
     /**
      * Returns the defaults that apply in this image, with the cluster's values in place of the file's. A file's
@@ -22,7 +33,7 @@ public record ConfiguredTopicDefaults(TopicDefaults inFile) {
      */
     public TopicDefaults resolve(ClusterImage image) {
         Map<String, String> cluster = DurabilityDefaults.of(image);
-        FlushMode mode = DurabilityDefaults.flushMode(cluster, inFile.flushMode());
+        FlushMode mode = DurabilityDefaults.flushMode(cluster, fileFlushMode(image));
         return new TopicDefaults(
                 inFile.partitionCount(),
                 inFile.replicationFactor(),

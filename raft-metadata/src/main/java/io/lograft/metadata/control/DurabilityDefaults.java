@@ -29,6 +29,7 @@ import java.util.TreeSet;
  *
  * <p>The controller and all replicas must agree on these two values. So the quorum resolves them, and stores the result
  * in each topic's record. A default is the value that was set for all brokers at run time, or else that of the files.
+ * A file without a flush mode counts as having the {@linkplain ClusterImage#defaultFlushMode cluster's own}.
  *
  * <p>Each broker announces its file's values under the {@link #fileKey}s among its own settings. The quorum keeps the
  * values that apply under the same keys among the settings of all brokers:
@@ -200,7 +201,7 @@ public final class DurabilityDefaults {
         if (files.isEmpty()) {
             // An operator's change does not wait for a broker that is down.
             boolean isSetAtRunTime = SETTINGS.stream().map(Setting::key).anyMatch(stored::containsKey);
-            return haveAllAnnounced || isSetAtRunTime ? strictest(announced) : files;
+            return haveAllAnnounced || isSetAtRunTime ? strictest(image, announced) : files;
         }
         if (haveAllAnnounced) {
             announced.getFirst().forEach((key, value) -> {
@@ -212,7 +213,7 @@ public final class DurabilityDefaults {
         return files;
     }
 
-    private static SortedMap<String, String> strictest(List<SortedMap<String, String>> files) {
+    private static SortedMap<String, String> strictest(ClusterImage image, List<SortedMap<String, String>> files) {
         int minimum = files.stream()
                 .map(file -> TopicSettingTable.MIN_INSYNC_REPLICAS.ofTopic(file).orElseThrow())
                 .max(Comparator.naturalOrder())
@@ -220,7 +221,7 @@ public final class DurabilityDefaults {
         FlushMode mode = files.stream()
                 .map(file -> flushMode(file.get(FLUSH_MODE)))
                 .max(Comparator.comparingInt(DurabilityDefaults::strictness))
-                .orElse(TopicDefaults.STANDARD.flushMode());
+                .orElse(image.defaultFlushMode());
         return new TreeMap<>(Map.of(MINIMUM, Integer.toString(minimum), FLUSH_MODE, text(mode)));
     }
 

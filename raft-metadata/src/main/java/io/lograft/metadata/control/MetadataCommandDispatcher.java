@@ -6,8 +6,10 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -139,14 +141,18 @@ public final class MetadataCommandDispatcher {
      * the same result.
      */
     private static MetadataCommandResult raise(ClusterImage image, MetadataCommand.RaiseMetadataVersion command) {
-        return command.version() > image.metadataVersion()
-                ? new MetadataCommandResult(
-                        List.of(new ClusterRecord(
-                                image.clusterId(),
-                                command.version(),
-                                image.healsByDefault() || command.isNewCluster())),
-                        MetadataCommandReply.OK)
-                : new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+        if (command.version() <= image.metadataVersion()) {
+            return new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+        }
+        // A founder still calls the cluster new after a voter of an older build has given it a version of its own.
+        boolean isFounding = command.isNewCluster() && image.metadataVersion() == MetadataVersion.FIRST;
+        ClusterRecord raised = new ClusterRecord(
+                image.clusterId(),
+                command.version(),
+                image.healsByDefault() || command.isNewCluster(),
+                image.defaultFlushMode() == FlushMode.QUORUM
+                        || (isFounding && Feature.QUORUM_BY_DEFAULT.isSupportedAt(command.version())));
+        return new MetadataCommandResult(List.of(raised), MetadataCommandReply.OK);
     }
 
     private static MetadataCommandResult allocate(ClusterImage image, MetadataCommand.AllocateProducerIds command) {

@@ -5,6 +5,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ import java.util.function.Function;
  * ask this class. Pure.
  */
 public record SettingLayers(ClusterImage image, BrokerId broker) {
+    /** The origin of a value that is not set anywhere. */
+    public static final String DEFAULT_ORIGIN = "default";
+
     /** Where a value comes from. An earlier one overrides a later one. */
     public enum Source {
         TOPIC,
@@ -59,6 +63,20 @@ public record SettingLayers(ClusterImage image, BrokerId broker) {
      * @param started the value that the broker was started with, and the default
      */
     public List<Layer> ofBroker(Setting<?> setting, List<Layer> started) {
+        List<Layer> lower = new ArrayList<>(started);
+        clusterDefault(setting)
+                .ifPresent(text -> lower.add(new Layer(setting.key(), text, Source.DEFAULT, DEFAULT_ORIGIN)));
+        return withOverrides(setting, lower);
+    }
+
+    /** Returns a default that depends on when the cluster was founded, so that the table of settings cannot have it. */
+    private Optional<String> clusterDefault(Setting<?> setting) {
+        return setting.key().equals(TopicSettingTable.FLUSH_MODE.key())
+                ? Optional.of(DurabilityDefaults.text(image.defaultFlushMode()))
+                : Optional.empty();
+    }
+
+    private List<Layer> withOverrides(Setting<?> setting, List<Layer> started) {
         List<Layer> layers = new ArrayList<>();
         // Of any other setting the metadata have only a copy.
         if (setting.changesAtRunTime()) {
@@ -102,11 +120,14 @@ public record SettingLayers(ClusterImage image, BrokerId broker) {
 
     /** Returns the plain value of a broker's setting. {@code configured} returns the one that it was started with. */
     public Optional<String> plainValue(Setting<?> setting, Function<Setting<?>, Optional<String>> configured) {
-        return plainOverride(setting).or(() -> configured.apply(setting)).or(setting::defaultText);
+        return plainOverride(setting)
+                .or(() -> configured.apply(setting))
+                .or(setting::defaultText)
+                .or(() -> clusterDefault(setting));
     }
 
     private Optional<String> plainOverride(Setting<?> setting) {
-        return ofBroker(setting, List.of()).stream().findFirst().map(Layer::plain);
+        return withOverrides(setting, List.of()).stream().findFirst().map(Layer::plain);
     }
 
     /** Returns a topic's settings that override this broker's file, under their topic keys. */

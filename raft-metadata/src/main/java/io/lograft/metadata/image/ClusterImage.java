@@ -11,6 +11,7 @@ import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.SealedNames;
@@ -141,6 +142,11 @@ public final class ClusterImage {
      */
     public boolean healsByDefault() {
         return cluster.healsByDefault();
+    }
+
+    /** Returns the flush mode that applies where none is set. It is chosen when the cluster is founded, for ever. */
+    public FlushMode defaultFlushMode() {
+        return cluster.isQuorumByDefault() ? FlushMode.QUORUM : FlushMode.COMMIT;
     }
 
     public long nextProducerId() {

@@ -65,8 +65,8 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
     /** Returns the warning to log. */
     public String describe() {
         return "UNCLEAN LEADER ELECTION: " + topic + "-" + partition.partition() + " is led by broker " + state.leader()
-                + " in epoch " + state.leaderEpoch() + ", which was neither in the ISR nor eligible;"
-                + " committed records may be lost, and the other replicas " + state.replicaIds()
+                + " in epoch " + state.leaderEpoch() + ", which is not known to have every committed record;"
+                + " some may be lost, and the other replicas " + state.replicaIds()
                 + " drop what it does not have";
     }
 }

@@ -47,11 +47,11 @@ public final class TopicSettingTable {
 
     public static final Setting<String> FLUSH_MODE = ROWS.broker("flush.mode", oneOf("commit", "quorum", "os"))
             .sameTopicKey()
-            .byDefault("commit")
             .changes(FOR_ALL_BROKERS)
             .described("With commit, an acknowledged record is on the disk of every in-sync replica. With quorum, one"
                     + " of three or more replicas may have it only in its page cache, so that no write waits for the"
-                    + " slowest disk. With os, all of them may.");
+                    + " slowest disk. With os, all of them may. The default is quorum in a new cluster, and commit in"
+                    + " one that was upgraded from 0.6.0 or earlier.");
 
     private TopicSettingTable() {}
 }

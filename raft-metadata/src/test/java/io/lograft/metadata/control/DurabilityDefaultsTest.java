@@ -2,13 +2,18 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -58,6 +63,71 @@ final class DurabilityDefaultsTest {
         world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.QUORUM_FLUSH.version()));
 
         assertThat(configured.resolve(world.image())).isEqualTo(file);
+    }
+
+    @Test
+    void aNewClusterHasQuorumFromItsFirstTopicOn() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
+        create("early", ConfiguredTopicDefaults.STANDARD.resolve(world.image()), Map.of(), false);
+        announceFilesWithoutMode();
+        world.topic("bounded", 1, 3, Map.of("flush.ms", "1000"));
+        assertThat(List.of("early", "bounded")).map(this::durability).containsExactly("2 QUORUM", "2 COMMIT");
+        assertThat(topic("early").configs()).isEmpty();
+
+        setForAll(Map.of(MODE, "commit"));
+        assertThat(durability("early")).isEqualTo("2 COMMIT");
+        alter(world, SettingsOwner.ALL_BROKERS, Map.of(), MODE);
+        assertThat(durability("early")).isEqualTo("2 QUORUM");
+
+        List.of(1, 2, 3).forEach(id -> announce(id, 2, "commit"));
+        assertThat(durability("early")).isEqualTo("2 COMMIT");
+        announceFilesWithoutMode();
+        assertThat(durability("early")).isEqualTo("2 QUORUM");
+    }
+
+    @Test
+    void aChangeBeforeAnyBrokerHasAnnouncedKeepsTheClustersOwnMode() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
+        setForAll(Map.of(MINIMUM, "1"));
+        world.topic("plain", 1, 3, Map.of());
+
+        assertThat(durability("plain")).isEqualTo("1 QUORUM");
+    }
+
+    /** The second raise is a founder's if voters of an older build had the first word. */
+    @ParameterizedTest
+    @CsvSource({"1, false, COMMIT", "7, false, COMMIT", "8, false, COMMIT", "8, true, COMMIT", "9, false, QUORUM"})
+    void theDefaultOfTheFoundingSurvivesUpgradesAndRestores(int founded, boolean isRaisedByFounder, FlushMode mode) {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(founded, true));
+        create("old", ConfiguredTopicDefaults.STANDARD.resolve(world.image()), Map.of(), false);
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST + 1, isRaisedByFounder));
+        announceFilesWithoutMode();
+        world.topic("new", 1, 3, Map.of());
+
+        assertThat(List.of(topic("old"), topic("new")))
+                .allMatch(topic -> topic.flushMode() == mode && topic.configs().isEmpty());
+        List<MetadataRecord> saved = world.image().toRecords().stream()
+                .map(record -> MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)))
+                .toList();
+        ClusterImage restored = MetadataBackupRestorer.of(ClusterImage.empty().apply(1, saved), 1_800_000_000_000L);
+        assertThat(restored.defaultFlushMode()).isEqualTo(mode);
+    }
+
+    @Test
+    void theClustersOwnModeIsShownAsTheDefault() {
+        assertThat(shownModes(List.of())).containsExactly("commit DEFAULT");
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
+        assertThat(shownModes(List.of())).containsExactly("quorum DEFAULT");
+        assertThat(new SettingLayers(world.image(), new BrokerId(1))
+                        .plainValue(TopicSettingTable.FLUSH_MODE, any -> Optional.empty()))
+                .contains("quorum");
+        announceFilesWithoutMode();
+        assertThat(shownModes(List.of())).containsExactly("quorum DEFAULT");
+
+        List.of(1, 2, 3).forEach(id -> announce(id, 2, "commit"));
+        assertThat(shownModes(
+                        List.of(new SettingLayers.Layer(MODE, "commit", SettingLayers.Source.CONFIGURATION, "file"))))
+                .containsExactly("commit CONFIGURATION", "quorum DEFAULT");
     }
 
     @Test
@@ -215,6 +285,18 @@ final class DurabilityDefaultsTest {
     private void upgradeWithUsualFiles() {
         world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
         List.of(1, 2, 3).forEach(id -> announce(id, 2, "commit"));
+    }
+
+    private void announceFilesWithoutMode() {
+        String mode = DurabilityDefaults.text(ConfiguredTopicDefaults.STANDARD.fileFlushMode(world.image()));
+        List.of(1, 2, 3).forEach(id -> announce(id, 2, mode));
+    }
+
+    private List<String> shownModes(List<SettingLayers.Layer> started) {
+        return new SettingLayers(world.image(), new BrokerId(1))
+                .ofBroker(TopicSettingTable.FLUSH_MODE, started).stream()
+                        .map(layer -> layer.plain() + " " + layer.source())
+                        .toList();
     }
 
     private MetadataCommandReply announce(int broker, int minimum, String mode) {

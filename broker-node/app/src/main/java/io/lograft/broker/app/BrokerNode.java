@@ -189,7 +189,9 @@ public final class BrokerNode implements AutoCloseable {
             node.controller.start(new ControllerNode.Bootstrap(
                     node.config.metadata().bootstrap(), node.config.metadata().foundsAlone()));
             node.kafka.openWhenUnfenced(node.systemThreads.workers("listeners", 1), fatal);
-            node.member.start(announcer.roleKnown());
+            FoundingWait founding = new FoundingWait(node.metadataLoop);
+            node.serviceParts.session().addListener(founding);
+            node.member.start(CompletableFuture.allOf(announcer.roleKnown(), founding.ended()));
             new BrokerStartWaitReporter(node.member.readiness(), node.knownVoters::all, node.metadataLoop, LOG::warn)
                     .start();
             if (node.config.storage().maintenance().cleaner().isEnabled()) {

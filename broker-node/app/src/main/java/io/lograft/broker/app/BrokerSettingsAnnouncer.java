@@ -6,6 +6,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -43,7 +44,7 @@ final class BrokerSettingsAnnouncer {
     private final BrokerId self;
     private final boolean isControllerOnly;
     private final Map<String, String> wanted = new TreeMap<>();
-    private final Map<String, String> topicDefaults;
+    private final ConfiguredTopicDefaults topics;
     private final BrokerSession session;
     private final Set<String> warned = new HashSet<>();
     private final CompletableFuture<Void> roleKnown = new CompletableFuture<>();
@@ -60,11 +61,7 @@ final class BrokerSettingsAnnouncer {
         wanted.put(
                 NetworkSettingTable.LISTENER_NAMES.key(),
                 String.join(",", config.network().kafka().names()));
-        topicDefaults = Map.of(
-                DurabilityDefaults.fileKey(TopicSettingTable.MIN_INSYNC_REPLICAS),
-                Integer.toString(config.topics().inFile().minInsyncReplicas()),
-                DurabilityDefaults.fileKey(TopicSettingTable.FLUSH_MODE),
-                DurabilityDefaults.text(config.topics().inFile().flushMode()));
+        topics = config.topics();
         if (!isControllerOnly) {
             roleKnown.complete(null);
         }
@@ -117,6 +114,11 @@ final class BrokerSettingsAnnouncer {
                 set.put(setting.key(), value);
             }
         }
+        Map<String, String> topicDefaults = Map.of(
+                DurabilityDefaults.fileKey(TopicSettingTable.MIN_INSYNC_REPLICAS),
+                Integer.toString(topics.inFile().minInsyncReplicas()),
+                DurabilityDefaults.fileKey(TopicSettingTable.FLUSH_MODE),
+                DurabilityDefaults.text(topics.fileFlushMode(image)));
         if (image.supports(Feature.SETTING_LAYERS) && !stored.entrySet().containsAll(topicDefaults.entrySet())) {
             set.putAll(topicDefaults);
         } else {

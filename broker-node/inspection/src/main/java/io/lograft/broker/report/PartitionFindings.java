@@ -5,6 +5,8 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
 import io.lograft.client.TopicDescription.Reassignment;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
@@ -62,7 +64,7 @@ final class PartitionFindings {
             findings.add(
                     Problem.UNCLEAN_LEADER,
                     Finding.withoutAdvice(
-                            "has a leader that may lack acknowledged records, because an operator elected it uncleanly"));
+                            "has a leader that may lack acknowledged records, after an unclean election or a loss of records at the leader"));
         }
         return findings.findings;
     }
@@ -71,40 +73,41 @@ final class PartitionFindings {
         findings.add(ClusterFinding.ofPartition(kind, new TopicPartition(topic.name(), partition.number()), explained));
     }
 
+    /** Names the stopped brokers that could lead, or report their logs to the election. */
     private void addOffline() {
-        List<Integer> candidates = fenced(Stream.concat(partition.isr().stream(), partition.eligible().stream()));
-        String election =
-                "lograft topic elect-leader " + topic.name() + " --partition " + partition.number() + " --unclean";
-        List<Integer> stopped = fenced(partition.replicas().stream());
-        // With fewer than three replicas, every commit waits for all fsyncs.
-        boolean maySkipFsyncs = partition.replicas().size() >= 3
-                && "quorum".equals(topic.configs().get(TopicSettingTable.FLUSH_MODE.topicKey()));
-        if (!stopped.isEmpty() && maySkipFsyncs) {
-            add(
-                    Problem.OFFLINE,
-                    new Finding(
-                            "has no leader: with flush.mode=quorum, it needs two of its replicas after a power cut",
-                            "start broker " + Amount.some(stopped) + "; if that is impossible, accept a possible loss: "
-                                    + election));
-            return;
-        }
-        if (candidates.isEmpty()) {
+        List<Integer> awaited = fenced(partition.replicas().stream()
+                .filter(id -> partition.isr().contains(id)
+                        || partition.eligible().contains(id)
+                        || partition.doubtful().contains(id)));
+        List<Integer> restarted = partition.doubtful().stream()
+                .filter(id -> !awaited.contains(id))
+                .toList();
+        String lastResort = "accept a possible loss: lograft topic elect-leader " + topic.name() + " --partition "
+                + partition.number() + " --unclean";
+        if (awaited.isEmpty()) {
             add(
                     Problem.OFFLINE,
                     new Finding(
                             "has no leader: no replica that can lead is known to have all acknowledged records",
                             "look for a failed disk or a lost replica in the logs of its brokers; if a log does not open, stop its broker"
-                                    + " and run lograft log repair; then accept a possible loss: " + election));
+                                    + " and run lograft log repair; then " + lastResort));
             return;
         }
+        String reason = restarted.isEmpty()
+                ? "it waits for broker " + Amount.some(awaited) + ", which had all acknowledged records"
+                : "broker " + Amount.some(restarted) + " has restarted, and waits for broker " + Amount.some(awaited)
+                        + " to lead or report its log" + endOfWait();
         add(
                 Problem.OFFLINE,
                 new Finding(
-                        "has no leader: neither reads nor writes are served until broker " + Amount.some(candidates)
-                                + " is back, which " + (candidates.size() == 1 ? "has" : "have")
-                                + " all acknowledged records",
-                        "start " + (candidates.size() == 1 ? "it" : "one of them")
-                                + "; if that is impossible, accept the loss: " + election));
+                        "has no leader: " + reason,
+                        "start broker " + Amount.some(awaited) + "; only if that is impossible, " + lastResort));
+    }
+
+    private String endOfWait() {
+        return Feature.COMPARED_LOGS.isSupportedAt(cluster.metadataVersion())
+                ? ", but only for " + ReplicationSettingTable.ELECTION_WAIT.key() + " if the reports so far suffice"
+                : "";
     }
 
     private List<Integer> fenced(Stream<Integer> brokers) {

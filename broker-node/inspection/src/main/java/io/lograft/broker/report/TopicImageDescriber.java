@@ -29,6 +29,7 @@ public final class TopicImageDescriber {
                 numbers(partition.replicaIds()),
                 numbers(partition.isr()),
                 numbers(partition.eligible()),
+                numbers(partition.doubtful()),
                 partition.lastUncleanEpoch(),
                 Optional.empty(),
                 partition

@@ -6,6 +6,7 @@ import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
+import io.lograft.metadata.command.Feature;
 import io.lograft.model.TopicId;
 import java.time.Instant;
 import java.util.List;
@@ -20,7 +21,7 @@ class PartitionFindingsTest {
     private int fullDisks;
     private int offlineDisks;
     private boolean isThirdFenced;
-    private String flushMode = "commit";
+    private int metadataVersion = Feature.COMPARED_LOGS.version();
 
     private static Partition partition(int leader, List<Integer> isr) {
         return partition(leader, isr, Optional.empty(), -1);
@@ -44,13 +45,10 @@ class PartitionFindingsTest {
 
     private List<String> explained(Partition partition) {
         TopicDescription topic = new TopicDescription(
-                "orders",
-                new TopicId(1, 2),
-                List.of(partition),
-                Map.of("min.insync.replicas", "2", "flush.mode", flushMode),
-                false);
+                "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "2"), false);
         List<ClusterDescription.Broker> brokers = List.of(broker(1, 0), broker(2, 0), broker(3, fullDisks));
-        ClusterDescription cluster = new ClusterDescription("c", 1, 1, brokers, 2, 9, List.of(1), 1, 1, 0, 0);
+        ClusterDescription cluster =
+                new ClusterDescription("c", 1, 1, brokers, metadataVersion, 9, List.of(1), 1, 1, 0, 0);
         List<BrokerFencing> fencing = List.of(fencing(1, false), fencing(2, false), fencing(3, isThirdFenced));
         return PartitionFindings.of(topic, partition, cluster, fencing).stream()
                 .map(finding -> finding.explained(Snapshots.NOW))
@@ -99,20 +97,40 @@ class PartitionFindingsTest {
                 .first()
                 .asString()
                 .contains("has no leader")
-                .contains("until broker 3 is back")
+                .contains("it waits for broker 3, which had all acknowledged records -> start broker 3;")
                 .contains("elect-leader orders --partition 2 --unclean");
     }
 
     @Test
-    void theFlushModeQuorumIsAReasonOnlyWithThreeReplicas() {
+    void aRestartedReplicaWaitsForTheStoppedOnes() {
         isThirdFenced = true;
-        flushMode = "quorum";
-        List<Integer> third = List.of(3);
-        Partition single =
-                new Partition(2, -1, 7, 9, third, third, List.of(), -1, Optional.empty(), Optional.empty(), List.of());
 
-        assertThat(explained(partition(-1, third)).getFirst()).contains("needs two of its replicas");
-        assertThat(explained(single).getFirst()).contains("until broker 3 is back");
+        assertThat(explained(offline(List.of(3), List.of(1))).getFirst())
+                .isEqualTo(
+                        "has no leader: broker 1 has restarted, and waits for broker 3 to lead or report its log, but"
+                                + " only for leader.election.wait.ms if the reports so far suffice -> start broker 3; only if that"
+                                + " is impossible, accept a possible loss: lograft topic elect-leader orders --partition 2 --unclean");
+        assertThat(explained(offline(List.of(), List.of(3))).getFirst()).contains("it waits for broker 3,");
+        assertThat(explained(offline(List.of(), List.of(1))).getFirst()).doesNotContain("start broker");
+
+        metadataVersion--;
+        assertThat(explained(offline(List.of(3), List.of(1))).getFirst()).contains("or report its log -> start");
+    }
+
+    private static Partition offline(List<Integer> eligible, List<Integer> doubtful) {
+        return new Partition(
+                2,
+                -1,
+                7,
+                9,
+                List.of(1, 2, 3),
+                List.of(),
+                eligible,
+                doubtful,
+                -1,
+                Optional.empty(),
+                Optional.empty(),
+                List.of());
     }
 
     @Test
@@ -120,7 +138,7 @@ class PartitionFindingsTest {
         for (List<Integer> isr : List.of(List.<Integer>of(), List.of(3))) {
             assertThat(explained(partition(-1, isr)).getFirst())
                     .contains("has no leader", "log repair", "--unclean")
-                    .doesNotContain("is back", "start");
+                    .doesNotContain("waits", "start");
         }
     }
 

@@ -209,6 +209,8 @@ final class MetadataChangeDescriber {
                             ? "led by broker " + partition.leader()
                                     + (partition.isUnclean() ? ", elected uncleanly" : "")
                             : "no leader");
+        } else if (partition.lastUncleanEpoch() != former.lastUncleanEpoch()) {
+            changes.add("an unclean epoch has begun, and committed records may be lost");
         }
         former.isr().stream()
                 .filter(broker -> !partition.isr().contains(broker) && partition.isReplica(broker))
@@ -216,6 +218,9 @@ final class MetadataChangeDescriber {
         partition.isr().stream()
                 .filter(broker -> !former.isr().contains(broker))
                 .forEach(broker -> changes.add("broker " + broker + " is in sync"));
+        partition.doubtful().stream()
+                .filter(broker -> !former.isDoubtful(broker))
+                .forEach(broker -> changes.add("broker " + broker + " is doubtful, because it has restarted"));
         boolean isRefusing = now.topic(id.topic()).orElseThrow().isBelowMinimum(partition);
         if (partition.hasLeader()
                 && isRefusing != before.topic(id.topic()).orElseThrow().isBelowMinimum(former)) {

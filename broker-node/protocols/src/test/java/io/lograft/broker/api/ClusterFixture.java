@@ -53,12 +53,17 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
 
     /** The broker registers anew and says that it lost its replica of the first topic's first partition. */
     public void restart(int id) {
+        restart(id, LostReplica.Cause.DISK);
+    }
+
+    /** Restarts a broker, which reports an empty log of the first partition. */
+    public void restart(int id, LostReplica.Cause cause) {
         BrokerId broker = new BrokerId(id);
         carryOut(new MetadataCommand.RegisterBroker(
                 broker, new UUID(1, id), "", new BrokerAddress("host-" + id, 7400, ""), List.of(), true));
         PartitionId partition = new PartitionId(image.topics().iterator().next().id(), 0);
         carryOut(new MetadataCommand.UnfenceBroker(
-                image.brokers().get(broker).ref(), List.of(new LostReplica(partition, LostReplica.Cause.DISK, -1, 0))));
+                image.brokers().get(broker).ref(), List.of(new LostReplica(partition, cause, -1, 0))));
     }
 
     @Override

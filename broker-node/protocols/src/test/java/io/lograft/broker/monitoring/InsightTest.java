@@ -12,6 +12,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -129,6 +130,30 @@ class InsightTest {
         assertThat(MetadataChangeDescriber.between(before, image, Optional.empty()))
                 .extracting(MetadataChangeDescriber.EventText::text)
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aRestartedReplicaIsToldAsDoubtful() {
+        submit(new MetadataCommand.FenceBrokers(List.of(ref(1), ref(2))));
+        submit(new MetadataCommand.UnfenceBroker(
+                ref(1), List.of(new LostReplica(ORDERS, LostReplica.Cause.RESTART, 0, 5))));
+
+        assertThat(eventLog.from(image.index()))
+                .extracting(EventLog.Entry::text)
+                .contains("orders-0: broker 1 is doubtful, because it has restarted");
+    }
+
+    @Test
+    void anUncleanEpochIsToldAlsoIfTheLeaderStays() {
+        submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
+        submit(new MetadataCommand.UnfenceBroker(
+                ref(1), List.of(new LostReplica(ORDERS, LostReplica.Cause.DISK, 0, 5))));
+        submit(new MetadataCommand.ReportMissingRecords(
+                ORDERS, ref(1), image.partition(ORDERS).orElseThrow().leaderEpoch(), 5));
+
+        assertThat(eventLog.from(image.index()))
+                .extracting(EventLog.Entry::text)
+                .containsExactly("orders-0: an unclean epoch has begun, and committed records may be lost");
     }
 
     @Test

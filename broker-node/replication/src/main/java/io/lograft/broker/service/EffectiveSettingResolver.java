@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * @param configured the broker's configuration by key; a default has the origin "default"
  */
 public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> configured) {
-    private static final String DEFAULT_ORIGIN = "default";
+    private static final String DEFAULT_ORIGIN = SettingLayers.DEFAULT_ORIGIN;
 
     /** A setting with its values. The first one holds; there is none if the setting is not set and has no default. */
     public record Layered(String name, Setting<?> setting, List<Layer> layers) {}

@@ -106,7 +106,7 @@ final class BrokerConfigBuilder {
                 brokerId,
                 network,
                 metadata(brokerId, network),
-                new ConfiguredTopicDefaults(topics()),
+                topics(),
                 storage(),
                 RemoteStorageConfig.read(values),
                 liveness(),
@@ -256,12 +256,15 @@ final class BrokerConfigBuilder {
                 values.value(ReplicationSettingTable.LEADER_RETURN_DELAY).toMillis());
     }
 
-    private TopicDefaults topics() throws ConfigException {
-        return new TopicDefaults(
+    private ConfiguredTopicDefaults topics() throws ConfigException {
+        Optional<FlushMode> flushMode = values.optional(TopicSettingTable.FLUSH_MODE)
+                .map(text -> FlushMode.valueOf(text.toUpperCase(Locale.ROOT)));
+        TopicDefaults inFile = new TopicDefaults(
                 values.value(TopicSettingTable.NUM_PARTITIONS),
                 values.value(TopicSettingTable.REPLICATION_FACTOR),
                 values.value(TopicSettingTable.MIN_INSYNC_REPLICAS),
-                FlushMode.valueOf(values.value(TopicSettingTable.FLUSH_MODE).toUpperCase(Locale.ROOT)));
+                flushMode.orElse(TopicDefaults.STANDARD.flushMode()));
+        return new ConfiguredTopicDefaults(inFile, flushMode.isPresent());
     }
 
     private StorageConfig storage() throws ConfigException {

@@ -10,6 +10,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -118,7 +119,7 @@ class ConfigLoaderTest {
         assertThat(config.network().advertised()).isEqualTo(new HostPort("localhost", 7400));
         assertThat(config.storage().directories()).containsExactly(Path.of("./data/log"));
         assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(604_800_000L);
-        assertThat(config.topics().inFile()).isEqualTo(new TopicDefaults(1, 3, 2, FlushMode.COMMIT));
+        assertThat(config.topics()).isEqualTo(ConfiguredTopicDefaults.STANDARD);
     }
 
     @Test
@@ -128,7 +129,8 @@ class ConfigLoaderTest {
                 Optional.of(file),
                 Map.of("LOGRAFT_NUM_PARTITIONS", "4", "LOGRAFT_MIN_INSYNC_REPLICAS", "4", "PATH", "/bin"),
                 List.of("min.insync.replicas=1", "flush.mode=OS", "flush.mode=os"));
-        assertThat(config.topics().inFile()).isEqualTo(new TopicDefaults(4, 3, 1, FlushMode.OS));
+        assertThat(config.topics())
+                .isEqualTo(new ConfiguredTopicDefaults(new TopicDefaults(4, 3, 1, FlushMode.OS), true));
     }
 
     @Test

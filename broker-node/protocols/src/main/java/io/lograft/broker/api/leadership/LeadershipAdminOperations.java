@@ -71,10 +71,11 @@ public final class LeadershipAdminOperations implements AdminServiceApi.Leadersh
                     client, ErrorCode.INVALID_REQUEST, "type is " + request.getType() + ", not a type of election");
             return;
         }
+        ClusterImage before = state.image();
         GrpcUnaryResponder.respondLater(
                 client,
                 changes.elect(request.getTopic(), request.getPartitionsList(), election.get())
-                        .thenApply(outcome -> response(request.getTopic(), outcome)));
+                        .thenApply(outcome -> response(request.getTopic(), before, outcome)));
     }
 
     private static Optional<PartitionElectionKind> election(ElectLeadersRequest request) {
@@ -85,7 +86,7 @@ public final class LeadershipAdminOperations implements AdminServiceApi.Leadersh
         };
     }
 
-    private ElectLeadersResponse response(String topic, PartitionAdminService.Outcome outcome) {
+    private ElectLeadersResponse response(String topic, ClusterImage before, PartitionAdminService.Outcome outcome) {
         GrpcUnaryResponder.check(outcome.whole());
         List<PartitionImage> now =
                 state.image().hostedTopic(topic).map(TopicImage::partitions).orElse(List.of());
@@ -97,7 +98,15 @@ public final class LeadershipAdminOperations implements AdminServiceApi.Leadersh
                     .setPartition(number)
                     .setLeader(known.map(PartitionImage::leader).orElse(-1))
                     .setLeaderEpoch(known.map(PartitionImage::leaderEpoch).orElse(-1));
-            if (!reply.isOk()) {
+            if (reply.isOk()) {
+                int formerUncleanEpoch = before.hostedTopic(topic)
+                        .flatMap(former -> former.partition(number))
+                        .map(PartitionImage::lastUncleanEpoch)
+                        .orElse(-1);
+                result.setIsClean(
+                        known.filter(elected -> elected.hasLeader() && elected.lastUncleanEpoch() == formerUncleanEpoch)
+                                .isPresent());
+            } else {
                 result.setFailure(GrpcItemFailureBuilder.of(reply));
             }
         });

@@ -106,6 +106,7 @@ public final class ClusterMetadataProtoEncoder {
                 .addAllReplicas(numbers(partition.replicaIds()))
                 .addAllIsr(numbers(partition.isr()))
                 .addAllEligible(numbers(partition.eligible()))
+                .addAllDoubtful(numbers(partition.doubtful()))
                 .addAllOffsetGaps(gaps.bounds())
                 .setLastUncleanEpoch(partition.lastUncleanEpoch());
         partition

@@ -9,7 +9,6 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -118,8 +117,7 @@ public final class DescribeTopicPartitionsHandler implements KafkaRequestHandler
                     .setReplicaNodes(MetadataHandler.numbers(partition.replicaIds()))
                     .setIsrNodes(MetadataHandler.numbers(partition.isr()))
                     .setEligibleLeaderReplicas(MetadataHandler.numbers(partition.eligible()))
-                    // A null list means "unknown", on which Kafka's tools fail.
-                    .setLastKnownElr(List.of())
+                    .setLastKnownElr(MetadataHandler.numbers(partition.doubtful()))
                     .setOfflineReplicas(MetadataHandler.numbers(partition.replicaIds().stream()
                             .filter(broker -> !reachable.contains(broker))
                             .toList()));

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.RecordingClient;
 import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -44,8 +47,23 @@ final class LeadershipAdminOperationsTest {
         assertThat(result.hasFailure()).isFalse();
         assertThat(result.getLeader()).isEqualTo(first);
         assertThat(result.getLeaderEpoch()).isEqualTo(partition().lastUncleanEpoch());
+        assertThat(result.getIsClean()).isFalse();
         assertThat(cluster.image().uncleanCount()).isEqualTo(1);
         assertThat(codes(elect(ElectionType.ELECTION_TYPE_UNCLEAN))).containsExactly(ErrorCode.ELECTION_NOT_NEEDED);
+    }
+
+    @Test
+    void anUncleanElectionIsCleanIfADoubtfulReplicaSuffices() {
+        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        cluster.topic("orders", 1);
+        List.of(1, 2, 3).forEach(cluster::fence);
+        cluster.restart(1, LostReplica.Cause.RESTART);
+        assertThat(partition().doubtful()).containsExactly(new BrokerId(1));
+
+        ElectionResult result = elect(ElectionType.ELECTION_TYPE_UNCLEAN).getResults(0);
+
+        assertThat(result.getLeader()).isEqualTo(1);
+        assertThat(result.getIsClean()).isTrue();
     }
 
     @Test

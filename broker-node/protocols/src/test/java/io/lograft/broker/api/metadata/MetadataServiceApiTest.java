@@ -10,7 +10,9 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -33,6 +35,7 @@ import io.lograft.proto.v1.TopicSummary;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.ErrorCodes;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -177,6 +180,20 @@ final class MetadataServiceApiTest {
                 .extracting(TopicSummary::getName)
                 .containsExactly("apple", "zebra");
         assertThat(client.only().getTopics(0).getReplicationFactor()).isEqualTo(3);
+    }
+
+    @Test
+    void describesARestartedReplicaAsDoubtful() {
+        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        cluster.topic("orders", 1);
+        List.of(1, 2, 3).forEach(cluster::fence);
+        cluster.restart(1, LostReplica.Cause.RESTART);
+
+        DescribeTopicsResponse response =
+                describe(DescribeTopicsRequest.newBuilder().addNames("orders").build());
+
+        assertThat(response.getTopics(0).getPartitions(0).getEligibleList()).containsExactly(2);
+        assertThat(response.getTopics(0).getPartitions(0).getDoubtfulList()).containsExactly(1);
     }
 
     @Test
