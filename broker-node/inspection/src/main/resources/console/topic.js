@@ -128,7 +128,9 @@ function partitions(name, rows) {
   /** @param {PartitionRow} one */
   const replicas = (one) =>
     one.replicas.flatMap((id) => [
-      one.isr.includes(id) ? id : el("s", { class: "bad", title: `Broker ${id} is not in sync${standing(one, id)}` }, id),
+      one.isr.includes(id)
+        ? id
+        : el("s", { class: "bad", title: `Broker ${id} is not in sync${standing(one, id)}` }, id),
       " ",
     ]);
   const isHeldBack = rows.some((one) => one.lastStableOffset !== one.highWatermark);
