@@ -89,7 +89,7 @@ public final class SimCluster {
     private final boolean losesTails;
     private final boolean usesQuorum;
     private final boolean reassigns;
-    private final boolean hasJournals;
+    private boolean hasJournals;
     /** The least number of replicas that a partition ever gets. */
     private final int replicasMin;
 
@@ -679,6 +679,11 @@ public final class SimCluster {
     /** For the processes that start from now on. */
     public void scrub(ScrubConfig config) {
         scrub = config;
+    }
+
+    /** For the processes that start from now on. The metadata version stays as it is. */
+    public void turnOffJournals() {
+        hasJournals = false;
     }
 
     ScrubConfig scrub() {

@@ -30,15 +30,28 @@ final class ControlledShutdownRules {
         return false;
     }
 
-    /** Returns true if no partition that this broker leads could be led by another broker instead. */
+    /** Returns true if the broker can stop without a pause of writes that a short wait would prevent. */
     static boolean isDone(ClusterImage image, BrokerId self) {
-        return image.hostedTopics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(partition -> partition.isLedBy(self))
-                .noneMatch(partition -> partition.isr().stream()
-                        .anyMatch(member -> image.broker(member)
-                                .filter(BrokerImage::isAvailable)
-                                .isPresent()));
+        return image.hostedTopics().stream().allMatch(topic -> topic.partitions().stream()
+                .noneMatch(partition -> partition.isLedBy(self)
+                        ? partition.isr().stream().anyMatch(member -> isAvailable(image, member))
+                        : awaitsConfirmation(image, topic, partition, self)));
+    }
+
+    /**
+     * Returns true if the leader is about to confirm its ISR without this broker. It commits nothing until then, and this
+     * broker may be the controller that it needs for that.
+     */
+    private static boolean awaitsConfirmation(
+            ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId self) {
+        return partition.eligible().contains(self)
+                && partition.hasLeader()
+                && !topic.isBelowMinimum(partition)
+                && isAvailable(image, new BrokerId(partition.leader()));
+    }
+
+    private static boolean isAvailable(ClusterImage image, BrokerId broker) {
+        return image.broker(broker).filter(BrokerImage::isAvailable).isPresent();
     }
 
     /**
@@ -48,8 +61,6 @@ final class ControlledShutdownRules {
     private static boolean hasCatchingUpReplica(ClusterImage image, PartitionImage partition) {
         return partition.formerReplicas().stream()
                 .filter(replica -> !partition.isr().contains(replica.broker()))
-                .anyMatch(replica -> image.broker(replica.broker())
-                        .filter(BrokerImage::isAvailable)
-                        .isPresent());
+                .anyMatch(replica -> isAvailable(image, replica.broker()));
     }
 }

@@ -71,6 +71,29 @@ class ControlledShutdownRulesTest {
                 .isFalse();
     }
 
+    @Test
+    void waitsUntilTheLeaderHasConfirmedItsIsrUnlessItCannot() {
+        assertThat(ControlledShutdownRules.isDone(withSelfEligible(image(false, false, 3, 2)), SELF))
+                .isFalse();
+        assertThat(ControlledShutdownRules.isDone(image(false, false, 3, 2), SELF))
+                .as("confirmed")
+                .isTrue();
+        assertThat(ControlledShutdownRules.isDone(withSelfEligible(image(false, false, 3)), SELF))
+                .as("below the minimum")
+                .isTrue();
+        assertThat(ControlledShutdownRules.isDone(withSelfEligible(image(false, true, 3, 2)), SELF))
+                .as("the leader stops too")
+                .isTrue();
+    }
+
+    private static ClusterImage withSelfEligible(ClusterImage image) {
+        PartitionId id = new PartitionId(TOPIC, 0);
+        PartitionImage old = image.partition(id).orElseThrow();
+        MetadataRecord changed = new MetadataRecord.PartitionRecord(
+                id, old.replicas(), old.isr(), List.of(SELF), List.of(), old.leader(), 0, 1, -1, Optional.empty());
+        return image.apply(11, List.of(changed));
+    }
+
     /** One partition of three replicas with a minimum of 2; what is said of fencing and draining is of broker 3. */
     private static ClusterImage image(boolean isFenced, boolean isDraining, int... isr) {
         List<MetadataRecord> records = new ArrayList<>();

@@ -54,6 +54,10 @@ final class CrashRun {
     }
 
     private void runThrough() {
+        if (world.chance(0.5)) {
+            // A journal mends the newest batches, but has only the small ones.
+            cluster.machines().turnOffJournals();
+        }
         cluster.begin();
         cluster.machines()
                 .await(
