@@ -239,7 +239,7 @@ public sealed interface MetadataRecord {
      * @param leader broker id, {@link #NO_LEADER} for none
      * @param leaderEpoch rises with every start of a leadership; -1 before the first
      * @param partitionEpoch rises with every change
-     * @param lastUncleanEpoch the last leader epoch whose leader was chosen outside both sets, -1 for none
+     * @param lastUncleanEpoch the last leader epoch whose leader may lack committed records of earlier ones, -1 for none
      * @param reassignment empty where the replicas stay as they are
      * @param isPinned an operator chose its replicas, so the controller moves them only to heal or to decommission
      * @param commitMode the flush mode under which the replicas may hold committed records now. Only the leader changes

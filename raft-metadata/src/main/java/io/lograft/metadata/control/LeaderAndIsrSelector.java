@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import java.util.Comparator;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -68,7 +69,12 @@ final class LeaderAndIsrSelector {
 
     /** Elects the winner of the {@link LogElection} of a partition without a leader, and returns false if it has none. */
     boolean electLongestLog(PartitionChangeBuilder draft, boolean hasWaited) {
-        Optional<LogElection.Winner> winner = draft.compareLogs(broker -> isLive(draft, broker), hasWaited);
+        List<BrokerId> live = draft.replicas().stream()
+                .filter(this::isLive)
+                .sorted(Comparator.comparing(replica -> !canTakeWrites(replica)))
+                .map(ReplicaAssignment::broker)
+                .toList();
+        Optional<LogElection.Winner> winner = draft.compareLogs(live, hasWaited);
         winner.ifPresent(found -> {
             if (found.isClean()) {
                 electAlone(draft, found.broker());

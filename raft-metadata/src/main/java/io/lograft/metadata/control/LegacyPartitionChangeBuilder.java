@@ -47,9 +47,9 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
     }
 
     @Override
-    Optional<LogElection.Winner> compareLogs(Predicate<BrokerId> isLive, boolean hasWaited) {
+    Optional<LogElection.Winner> compareLogs(List<BrokerId> live, boolean hasWaited) {
         List<LostMember> reports = lostMembers.stream()
-                .filter(member -> member.isDoubtful() && isLive.test(member.broker()))
+                .filter(member -> member.isDoubtful() && live.contains(member.broker()))
                 .toList();
         boolean isQuorum = commitMode == FlushMode.QUORUM;
         boolean isDue = isQuorum

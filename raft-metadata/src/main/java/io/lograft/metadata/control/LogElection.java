@@ -22,10 +22,10 @@ import java.util.Optional;
  * <p>No replica is believed on its own word, so an election waits for a spare report: the others must still suffice if
  * any one is wrong. It does without the spare if nobody else could report, or after the controller's wait.
  *
- * @param reports those of the live replicas that know of no loss
+ * @param reports those of the live replicas that know of no loss. Of equal logs, the first wins
  * @param isComplete no other replica counts in elections
  */
-record LogElection(List<LostMember> reports, boolean isComplete, FlushMode commitMode) {
+public record LogElection(List<LostMember> reports, boolean isComplete, FlushMode commitMode) {
     /** The next leader. An unclean one may lack committed records. */
     record Winner(BrokerId broker, boolean isClean) {}
 
@@ -38,11 +38,18 @@ record LogElection(List<LostMember> reports, boolean isComplete, FlushMode commi
         // With flush.mode=os, a power cut of all replicas may lose records, and no wait brings them back.
         boolean isUnavoidable = isComplete && commitMode != FlushMode.QUORUM;
         return isClean || isUnavoidable
-                ? LostMember.longest(reports).map(report -> new Winner(report.broker(), isClean))
+                ? LostMember.longest(reports)
+                        .flatMap(longest -> reports.stream().filter(report -> !longest.isLongerThan(report)).findFirst())
+                        .map(report -> new Winner(report.broker(), isClean))
                 : Optional.empty();
     }
 
     private boolean suffice(List<LostMember> some) {
+        return suffice(some, commitMode);
+    }
+
+    /** Returns true if one of these doubtful replicas has every committed record, unless its disk has a fault. */
+    public static boolean suffice(List<LostMember> some, FlushMode commitMode) {
         return some.stream().anyMatch(report -> report.cause() == LostReplica.Cause.RESTART)
                 || (commitMode == FlushMode.QUORUM && some.size() >= 2);
     }

@@ -15,7 +15,7 @@ import java.util.List;
  * Handles a follower's report that its leader lacks committed records. That takes faults on two disks, or one fault and
  * an election that has stopped waiting for this follower.
  *
- * <p>If the follower still counts in elections, nothing was committed without it. The leader then counts as lost, and the
+ * <p>If the follower still counts in elections, or the leader is an unconfirmed winner, that leader has committed nothing. It then counts as lost, and the
  * election is repeated. Otherwise the leader may have committed other records at those offsets, and it is too late. It
  * goes on in an unclean epoch, which raises the alarm, tells consumers, and lets the follower save its records.
  */
@@ -53,7 +53,7 @@ final class MissingRecordsHandler {
         TopicImage topic = image.hostedTopic(report.partition().topic()).orElseThrow();
         BrokerId leader = new BrokerId(partition.leader());
         PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
-        if (partition.countsInElections(report.follower().id())) {
+        if (partition.countsInElections(report.follower().id()) || draft.unconfirmedWinner().isPresent()) {
             draft.markLost(leader, new LostReplica(report.partition(), LostReplica.Cause.DISK, -1, 0));
             new LeaderAndIsrSelector(image).reconcile(draft);
         } else {

@@ -154,10 +154,15 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
                 : isr.stream().flatMap(member -> reportOf(member).stream()).findFirst();
     }
 
-    /** Returns the winner among the live doubtful replicas, for a partition without a live member of either set. */
-    Optional<LogElection.Winner> compareLogs(Predicate<BrokerId> isLive, boolean hasWaited) {
-        List<LostMember> reports = lostMembers.stream()
-                .filter(member -> member.isDoubtful() && isLive.test(member.broker()))
+    /**
+     * Returns the winner among the doubtful replicas, for a partition without a live member of either set.
+     *
+     * @param live the live replicas, the most suitable leader first
+     */
+    Optional<LogElection.Winner> compareLogs(List<BrokerId> live, boolean hasWaited) {
+        List<LostMember> reports = live.stream()
+                .flatMap(broker -> reportOf(broker).stream())
+                .filter(LostMember::isDoubtful)
                 .toList();
         boolean isComplete = isr.isEmpty() && formerMembers().size() == reports.size();
         return new LogElection(reports, isComplete, commitMode).winner(hasWaited);

@@ -216,6 +216,30 @@ class RestartElectionTest {
         assertThat(partition().isUnclean()).isTrue();
     }
 
+    @Test
+    void aWinnerThatHasCommittedNothingIsLostWhoeverHasMore() {
+        world.propose(world.proposal(id, 1, 3));
+        electAfterWait(1);
+        world.start(2);
+
+        reportMissingRecords(2, partition().leaderEpoch());
+
+        assertThat(partition().hasLeader()).isFalse();
+        assertThat(partition().eligible()).isEqualTo(ids(3));
+        assertThat(partition().lastUncleanEpoch()).isNegative();
+    }
+
+    @Test
+    void ofEqualLogsTheFirstInTheAssignmentWins() {
+        world.submit(new MetadataCommand.ReassignPartitions(List.of(new PartitionTarget(id, ids(3, 2, 1))), 0, false));
+        world.fence(1, 2, 3);
+
+        restart(1, COMMITTED_END);
+        restart(2, COMMITTED_END);
+
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
     private ErrorCode reportMissingRecords(int follower, int leaderEpoch) {
         return world.submit(
                         new MetadataCommand.ReportMissingRecords(id, world.ref(follower), leaderEpoch, COMMITTED_END))

@@ -1,5 +1,6 @@
 package io.lograft.broker.cluster;
 
+import java.util.Set;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
@@ -62,11 +63,8 @@ final class DesiredReplicaStateFactory {
                 new CommitModes(
                         partition.commitMode(),
                         wantedCommitMode(image, topic, partition),
-                        partition
-                                .reassignment()
-                                .filter(move -> partition.isr().containsAll(move.target()))
-                                .isPresent()),
-                new ElectionState(image.supports(Feature.COMPARED_LOGS), partition.epochGap()));
+                        partition.reassignment().map(move -> Set.copyOf(move.target())).orElse(Set.of())),
+                new ElectionState(image.supports(Feature.COMPARED_LOGS), partition.epochGap(), absent(image, partition)));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)
@@ -109,6 +107,15 @@ final class DesiredReplicaStateFactory {
                         image.remote().log(new PartitionId(topic.id(), partition.partition())),
                         restoreHold),
                 topic.growth().gapsOf(partition.partition()));
+    }
+
+    private static Set<BrokerId> absent(ClusterImage image, PartitionImage partition) {
+        return partition.replicas().stream()
+                .filter(replica -> image.broker(replica.broker())
+                        .filter(broker -> broker.isLive() && broker.hasDirectory(replica.directory()))
+                        .isEmpty())
+                .map(ReplicaAssignment::broker)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Page caches may count only once the controller no longer relies on the fsyncs of the commit mode QUORUM. */

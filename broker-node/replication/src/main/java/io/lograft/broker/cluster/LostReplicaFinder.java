@@ -1,5 +1,7 @@
 package io.lograft.broker.cluster;
 
+import io.lograft.metadata.control.LogElection;
+import java.util.function.Predicate;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
@@ -114,11 +116,16 @@ public final class LostReplicaFinder {
      * Returns true if another live broker has every committed record. If not, a damaged replica is better than none.
      */
     public static boolean hasLiveCompleteCopy(ClusterImage image, BrokerId self, PartitionId id) {
+        Predicate<BrokerId> isOtherLive = broker ->
+                !broker.equals(self) && image.broker(broker).filter(BrokerImage::isLive).isPresent();
         return image.hostedPartition(id)
                 .filter(partition -> Stream.concat(partition.isr().stream(), partition.eligible().stream())
-                        .filter(member -> !member.equals(self))
-                        .flatMap(member -> image.broker(member).stream())
-                        .anyMatch(BrokerImage::isLive))
+                                .anyMatch(isOtherLive)
+                        || LogElection.suffice(
+                                partition.lostMembers().stream()
+                                        .filter(report -> report.isDoubtful() && isOtherLive.test(report.broker()))
+                                        .toList(),
+                                partition.commitMode()))
                 .isPresent();
     }
 

@@ -1,5 +1,7 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.BrokerId;
+import java.util.Set;
 import io.lograft.model.FlushMode;
 
 /**
@@ -8,11 +10,11 @@ import io.lograft.model.FlushMode;
  *
  * @param current the mode in the metadata
  * @param wanted the mode that the leader proposes while all replicas are in sync
- * @param isTargetInSync the ISR has all replicas that a reassignment will keep, so it may be confirmed even below the minimum
+ * @param target the replicas that a reassignment will keep, or none. An ISR that has them may be confirmed even below the minimum
  */
-public record CommitModes(FlushMode current, FlushMode wanted, boolean isTargetInSync) {
+public record CommitModes(FlushMode current, FlushMode wanted, Set<BrokerId> target) {
     /** The modes of a partition with {@code flush.mode=commit}, and of any partition before metadata version 8. */
-    public static final CommitModes COMMIT = new CommitModes(FlushMode.COMMIT, FlushMode.COMMIT, false);
+    public static final CommitModes COMMIT = new CommitModes(FlushMode.COMMIT, FlushMode.COMMIT, Set.of());
 
     /** Returns true if the metadata lets a commit do without one replica's fsync, and is meant to go on doing so. */
     boolean isSteadyQuorum() {

@@ -1,5 +1,7 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.BrokerId;
+import java.util.Set;
 import io.lograft.metadata.command.EpochGap;
 
 /**
@@ -8,8 +10,9 @@ import io.lograft.metadata.command.EpochGap;
  * @param comparesLogs the controller compares the logs of restarted replicas, and so takes epoch gaps and reports of
  *     missing records
  * @param epochGap the gap in the metadata
+ * @param absent the replicas that the controller leaves out, because their broker is fenced or their directory offline
  */
-public record ElectionState(boolean comparesLogs, EpochGap epochGap) {
+public record ElectionState(boolean comparesLogs, EpochGap epochGap, Set<BrokerId> absent) {
     /** The state of any partition before metadata version 9. */
-    public static final ElectionState LEGACY = new ElectionState(false, EpochGap.NONE);
+    public static final ElectionState LEGACY = new ElectionState(false, EpochGap.NONE, Set.of());
 }

@@ -450,6 +450,10 @@ final class FollowerRole {
         if (!ackDue && !hasChanged) {
             return;
         }
+        if (!ackDue && configuration.commitModes().isSteadyQuorum() && nowMs < lateFlush.lateAtMs()) {
+            // The leader would commit the unflushed records without this fsync, which is still in time.
+            endOffset = Math.max(flushedOffset, ackedEndOffset);
+        }
         ackDue = false;
         ackedEndOffset = endOffset;
         ackedFlushedOffset = flushedOffset;

@@ -1,5 +1,7 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.BrokerId;
+import java.util.Set;
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.control.IsrConfirmationPolicy;
@@ -144,8 +146,13 @@ final class IsrPolicy {
     /** Returns true if the controller will let the former members go when it accepts this ISR and mode. */
     private boolean mayConfirm(long members, FlushMode mode) {
         PartitionLeaderAndIsr configuration = followers.configuration();
-        // The leader knows only whether the present ISR has the target, so none of its members may leave.
-        boolean hasTarget = configuration.commitModes().isTargetInSync() && (members & confirmed) == confirmed;
+        Set<BrokerId> target = configuration.commitModes().target();
+        int keptCount = 0;
+        for (int i = 0; i < configuration.replicas().size(); i++) {
+            boolean isKept = target.contains(configuration.replicas().get(i).id());
+            keptCount += isKept && (members & (1L << i)) != 0 ? 1 : 0;
+        }
+        boolean hasTarget = !target.isEmpty() && keptCount == target.size();
         return IsrConfirmationPolicy.confirms(
                 mode, Long.bitCount(members), followers.all().length, configuration.minimum(), hasTarget);
     }

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica;
 
 /**
- * Tells when an fsync is late. With the commit mode QUORUM, a follower then acknowledges its records without waiting for
- * its fsync, and the leader commits them without that of the slowest replica. Healthy disks cause neither.
+ * Tells a replica when its own fsync is late. With the commit mode QUORUM, only then do its unflushed records count for a
+ * commit. So on healthy disks, every commit has the fsyncs of all replicas.
  *
  * <p>Owned by: partition loop.
  */

@@ -25,7 +25,7 @@ final class LeaderRole {
 
     private final LateFlushTimer lateFlush = new LateFlushTimer();
     private PartitionLeaderAndIsr configuration;
-    /** When a commit that lacks only one fsync stops waiting for it; Long.MAX_VALUE if there is none. */
+    /** When a commit that lacks only the leader's fsync stops waiting for it; Long.MAX_VALUE if there is none. */
     private long skipsFlushAtMs = Long.MAX_VALUE;
 
     LeaderRole(
@@ -279,21 +279,23 @@ final class LeaderRole {
     private void advanceHighWatermark(long nowMs, List<ReplicaEffect> effects) {
         skipsFlushAtMs = Long.MAX_VALUE;
         if (isr.mayCommit()) {
-            long held = followers.leastPosition(isr.counted());
-            if (isr.maySkipOneFlush()) {
-                lateFlush.update(log.logEndOffset(), held, nowMs);
-                long byQuorum = followers.quorumPosition();
-                if (nowMs >= lateFlush.lateAtMs()) {
-                    held = byQuorum;
-                } else if (byQuorum > held) {
-                    skipsFlushAtMs = lateFlush.lateAtMs();
-                }
-            }
+            long held = isr.maySkipOneFlush() ? quorumPosition(nowMs) : followers.leastPosition(isr.counted());
             if (isr.outranksOldCopies(held)) {
                 highWatermark.advanceTo(held);
             }
         }
         highWatermark.publish(effects);
+    }
+
+    /** The leader's own unflushed records count once its fsync is late, as a follower acknowledges its own only then. */
+    private long quorumPosition(long nowMs) {
+        lateFlush.update(log.logEndOffset(), log.flushedOffset(), nowMs);
+        long position = followers.quorumPosition();
+        if (position > log.flushedOffset() && nowMs < lateFlush.lateAtMs()) {
+            skipsFlushAtMs = lateFlush.lateAtMs();
+            return log.flushedOffset();
+        }
+        return position;
     }
 
     private void push(FollowerProgress follower, long nowMs, List<ReplicaEffect> effects) {

@@ -129,9 +129,8 @@ public record PartitionLeaderAndIsr(
     /** Returns true if this replica must not truncate yet, because the controller compares it once it is unfenced. */
     boolean awaitsComparisonWith(BrokerId replica) {
         return isUnconfirmedWinner()
-                && member(replica)
-                        .filter(other -> other.countsInElections() && !other.admissible())
-                        .isPresent();
+                && election.absent().contains(replica)
+                && member(replica).filter(Member::countsInElections).isPresent();
     }
 
     /** Returns true if the metadata names this broker, under its current registration, as the partition's leader. */

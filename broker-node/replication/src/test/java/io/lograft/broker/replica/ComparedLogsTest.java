@@ -1,5 +1,7 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.BrokerId;
+import java.util.Set;
 import static io.lograft.broker.replica.ReplicaFixture.broker;
 import static io.lograft.model.FlushMode.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +24,8 @@ class ComparedLogsTest {
     private ReplicaFixture f = withRecords(0);
     private int partitionEpoch;
     private int minimum = 2;
+    private Set<BrokerId> target = Set.of();
+    private Set<BrokerId> absent = Set.of();
     private EpochGap storedGap = EpochGap.NONE;
 
     @Test
@@ -77,8 +81,9 @@ class ComparedLogsTest {
     }
 
     @Test
-    void aWinnerLetsNoFencedMemberTruncate() {
-        configure(1, 2, winner(), doubtful(2), new Member(broker(3), 103, false, true, false));
+    void aWinnerLetsNoFencedMemberTruncateButOneWithAFullDisk() {
+        absent = Set.of(broker(3));
+        configure(1, 2, winner(), new Member(broker(2), 102, false, false, false, true), new Member(broker(3), 103, false, true, false));
 
         f.follow(2, 1);
         f.follow(3, 1);
@@ -97,6 +102,17 @@ class ComparedLogsTest {
         join(3, END);
 
         assertThat(f.only(ProposeIsr.class).members()).hasSize(3);
+    }
+
+    @Test
+    void aWinnersIsrGrowsToTheTargetOfAReassignment() {
+        minimum = 3;
+        target = Set.of(broker(1), broker(2));
+        configure(1, 2, winner(), doubtful(2), doubtful(3));
+
+        join(2, END);
+
+        assertThat(f.only(ProposeIsr.class).members()).hasSize(2);
     }
 
     @Test
@@ -155,7 +171,7 @@ class ComparedLogsTest {
                 COMMIT,
                 -1,
                 0,
-                CommitModes.COMMIT,
-                new ElectionState(true, storedGap)));
+                new CommitModes(COMMIT, COMMIT, target),
+                new ElectionState(true, storedGap, absent)));
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import java.util.Set;
 import static io.lograft.broker.replica.ReplicaFixture.broker;
 import static io.lograft.model.FlushMode.COMMIT;
 import static io.lograft.model.FlushMode.OS;
@@ -28,7 +29,7 @@ class QuorumCommitTest {
     private int partitionEpoch;
 
     @Test
-    void aCommitWaitsForOneFollowersFsyncOnlyUntilItIsLate() {
+    void aCommitDoesNotWaitForAFollowerThatSaysItsFsyncIsLate() {
         leadWithQuorum();
         long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
@@ -38,9 +39,6 @@ class QuorumCommitTest {
                 .isNull();
 
         f.ack(3, 1, 1, 0);
-        assertThat(f.outcome(request)).as("while the fsync is in time").isNull();
-        assertThat(f.replica.nextDeadlineMs()).isEqualTo(f.nowMs + LateFlushTimer.LATE_MS);
-        f.tickAt(f.replica.nextDeadlineMs());
 
         assertThat(f.outcome(request)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }
@@ -55,7 +53,8 @@ class QuorumCommitTest {
 
         f.ack(3, 1, 1, 1);
         assertThat(f.replica.highWatermark()).as("while the fsync is in time").isZero();
-        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
+        assertThat(f.replica.nextDeadlineMs()).isEqualTo(f.nowMs + LateFlushTimer.LATE_MS);
+        f.tickAt(f.replica.nextDeadlineMs());
 
         assertThat(f.replica.highWatermark()).isEqualTo(1);
     }
@@ -82,7 +81,6 @@ class QuorumCommitTest {
         f.flush();
         f.ack(2, 1, 1, 0);
         f.ack(3, 1, 1, 1);
-        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
 
         configure(1, THIRD_ELIGIBLE, QUORUM, QUORUM);
         assertThat(f.seen(ProposeIsr.class)).isEmpty();
@@ -156,6 +154,20 @@ class QuorumCommitTest {
     }
 
     @Test
+    void theAcknowledgementOfOneFsyncLeavesOutTheRecordsOfTheNext() {
+        f.following();
+        configure(2, THIRD_IN_SYNC, QUORUM, QUORUM);
+        receiveRecord();
+        receiveRecord();
+
+        f.log.flushedTo(1);
+        f.turn(ReplicaEvent.Flushed.INSTANCE);
+        f.tickAt(f.nowMs + LateFlushTimer.LATE_MS);
+
+        assertThat(f.seen(SendAck.class)).map(SendAck::logEndOffset).containsExactly(1L, 2L);
+    }
+
+    @Test
     void aFollowerWithTheCommitModeCommitWaitsForItsFsync() {
         f.following();
         receiveRecord();
@@ -205,7 +217,7 @@ class QuorumCommitTest {
                 COMMIT,
                 -1,
                 0,
-                new CommitModes(current, wanted, false),
-                new ElectionState(true, EpochGap.NONE)));
+                new CommitModes(current, wanted, Set.of()),
+                new ElectionState(true, EpochGap.NONE, Set.of())));
     }
 }
