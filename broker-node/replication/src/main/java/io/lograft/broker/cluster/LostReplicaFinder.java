@@ -195,18 +195,24 @@ public final class LostReplicaFinder {
     private static Optional<LostReplica> loss(
             ClusterImage image, BrokerId self, PartitionId id, List<Directory> candidates, boolean isComplete) {
         LostReplica whole = new LostReplica(id, LostReplica.Cause.DISK, -1, 0);
+        boolean comparesLogs = image.supports(Feature.COMPARED_LOGS);
         if (candidates.isEmpty()) {
             return isComplete ? Optional.of(whole) : Optional.empty();
         }
+        PartitionImage partition = image.hostedPartition(id).orElseThrow();
         LogState log = candidates.get(0).recovered().get(id);
         if (log == null) {
             boolean isDamaged = candidates.stream()
                     .anyMatch(directory -> directory.damaged().contains(id));
             boolean isForgotten = candidates.stream()
                     .allMatch(directory -> isStaleDirectory(image, self, directory.id(), directory.found()));
-            return isDamaged || isForgotten ? Optional.of(whole) : restarted(image, id, -1, 0);
+            // The log was never created, or cannot be read now. It counts as empty, so that any other log beats it.
+            boolean hadTail = partition.commitMode() != FlushMode.COMMIT
+                    && !candidates.get(0).found().tailsAreSafe();
+            return isDamaged || isForgotten
+                    ? Optional.of(whole)
+                    : Optional.of(doubtful(id, hadTail, -1, 0)).filter(empty -> comparesLogs);
         }
-        PartitionImage partition = image.hostedPartition(id).orElseThrow();
         if (log.hasDamagedEpoch(partition.leaderEpoch())) {
             // It must not rank first in an unclean election.
             return Optional.of(whole);
@@ -216,16 +222,13 @@ public final class LostReplicaFinder {
         if (isOldCopy || candidates.get(0).damaged().contains(id)) {
             return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
         }
-        boolean hadTail = log.mode() == FlushMode.OS || partition.commitMode() == FlushMode.QUORUM;
-        return hadTail && !found.tailsAreSafe()
-                ? Optional.of(
-                        new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, log.lastEpoch(), log.logEndOffset()))
-                : restarted(image, id, log.lastEpoch(), log.logEndOffset());
+        boolean hadTail = (log.mode() == FlushMode.OS || partition.commitMode() == FlushMode.QUORUM) && !found.tailsAreSafe();
+        return Optional.of(doubtful(id, hadTail, log.lastEpoch(), log.logEndOffset()))
+                .filter(report -> hadTail || comparesLogs);
     }
 
-    private static Optional<LostReplica> restarted(ClusterImage image, PartitionId id, int lastEpoch, long endOffset) {
-        return image.supports(Feature.COMPARED_LOGS)
-                ? Optional.of(new LostReplica(id, LostReplica.Cause.RESTART, lastEpoch, endOffset))
-                : Optional.empty();
+    private static LostReplica doubtful(PartitionId id, boolean hadTail, int lastEpoch, long endOffset) {
+        return new LostReplica(
+                id, hadTail ? LostReplica.Cause.UNFLUSHED_TAIL : LostReplica.Cause.RESTART, lastEpoch, endOffset);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.cluster;
 
+import io.lograft.metadata.command.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
@@ -36,7 +37,7 @@ class LostReplicaFinderTest {
     private static final long LAST_UNFENCED = 10;
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(3, 3));
 
-    private final ClusterImage image = image();
+    private ClusterImage image = image();
 
     private static ClusterImage image() {
         MetadataRecord self = new MetadataRecord.BrokerRecord(
@@ -72,7 +73,7 @@ class LostReplicaFinderTest {
     }
 
     @Test
-    void vouchesForWhatWasFlushedBeforeACrash() {
+    void upToMetadataVersion8ItVouchesForWhatWasFlushedBeforeACrash() {
         assertThat(find(new StartupState(false, LAST_UNFENCED, false), log(FlushMode.COMMIT), Set.of()))
                 .isEmpty();
     }
@@ -86,6 +87,35 @@ class LostReplicaFinderTest {
         assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of())).containsExactly(tail);
         assertThat(afterPowerCutWithQuorum(List.of(), List.of(outdated))).containsExactly(tail);
         assertThat(afterPowerCutWithQuorum(List.of(), List.of(reported))).isEmpty();
+    }
+
+    @Test
+    void everyRestartedMemberIsReportedAndALogThatWasNotFoundCountsAsEmpty() {
+        raiseVersion();
+        StartupState afterKill = new StartupState(false, LAST_UNFENCED, true);
+
+        assertThat(find(afterKill, log(FlushMode.OS), Set.of()))
+                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
+        assertThat(find(afterKill, Map.of(), Set.of()))
+                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, -1, 0));
+    }
+
+    @Test
+    void aReportIsRepeatedOnlyIfItChangesTheMetadata() {
+        raiseVersion();
+        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, tail.cause(), 3, 90))))
+                .as("a report never grows")
+                .isEmpty();
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, tail.cause(), 3, 110))))
+                .containsExactly(tail);
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, LostReplica.Cause.RESTART, 3, 100))))
+                .containsExactly(tail);
+    }
+
+    private void raiseVersion() {
+        image = image.apply(21, List.of(new MetadataRecord.ClusterRecord("cluster", Feature.COMPARED_LOGS.version())));
     }
 
     private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<LostMember> lost) {
@@ -107,7 +137,7 @@ class LostReplicaFinderTest {
                 EpochGap.NONE);
         LostReplicaFinder.Directory directory = new LostReplicaFinder.Directory(
                 DIRECTORY, new StartupState(false, LAST_UNFENCED, false), log(FlushMode.COMMIT), Set.of());
-        return LostReplicaFinder.find(image.apply(21, List.of(partition)), SELF, List.of(directory), true);
+        return LostReplicaFinder.find(image.apply(22, List.of(partition)), SELF, List.of(directory), true);
     }
 
     @Test

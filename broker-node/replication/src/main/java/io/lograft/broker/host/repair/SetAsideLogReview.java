@@ -13,7 +13,7 @@ import java.util.Optional;
  * Decides when one log that was set aside is deleted. That needs all of the following, under unchanged metadata:
  *
  * <ul>
- *   <li>The partition has a leader.
+ *   <li>The partition has a leader, which is not doubtful.
  *   <li>Every in-sync replica has listed its damaged ranges, and the log has no intact batch in any of them.
  *   <li>If this broker is refilling the log's replica, that is in sync or cannot continue without the log's disk space.
  * </ul>
@@ -60,7 +60,8 @@ public final class SetAsideLogReview {
                 && partition.isReplica(self)
                 && !partition.isr().contains(self);
         boolean isUnchanged = partition.equals(checked);
-        if (isChecking || awaitsRefill || !partition.hasLeader() || (isUnchanged && nowMs < retryAtMs)) {
+        boolean isLed = partition.hasLeader() && !partition.isDoubtful(new BrokerId(partition.leader()));
+        if (isChecking || awaitsRefill || !isLed || (isUnchanged && nowMs < retryAtMs)) {
             return List.of();
         }
         backoffMs = RETRIES.afterMs(isUnchanged ? backoffMs : 0);
