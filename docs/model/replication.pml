@@ -1,6 +1,9 @@
 /*
  * The replication of one partition on three brokers, as far as R1 to R5 depend on it. README.md says what is modelled,
  * what is left out and why; check.sh runs the checker. Names in brackets are the Java classes that do the same.
+ * election.pml has the elections without the messages, and adds old copies, epoch gaps and reassignments.
+ *
+ * A winner is a leader that was elected for its report, and has not confirmed an ISR yet.
  *
  * Each step is one atomic step of the real system (a message taken, a command applied), or several between which
  * nothing can come. Sets of brokers are bit masks. A log is a number with three bits per offset,
@@ -14,7 +17,8 @@
  *   late.
  * - Crash, registration and unfencing are one step. A dead broker is the same as an idle one that dies just before it
  *   returns.
- * - A replica in neither set is never fenced. Fencing would only keep it from joining.
+ * - A replica that is no member (in sync, eligible or doubtful) is never fenced. Fencing would only keep it from
+ *   joining.
  * - A broker jumps to the newest metadata. It could have applied the older changes earlier, because no message goes
  *   from a later leader epoch to an earlier one.
  * - A new leader's high watermark is 0, except in the checks marks-*. A follower must reach the epoch's first offset to join
@@ -36,14 +40,37 @@
 /*
  * CRASHES=n        at most n crashes of processes, and power cuts; as many as there can be where it is not set
  * POWER_CUTS       flush.mode=commit: what is in the log and what is flushed differ, and a power cut loses the difference
- * LOSSES=n         up to n times a broker comes back with its log cut somewhere, knows it and says so: power cuts with
- *                  flush.mode=os, where no flush is waited for, and damaged or empty disks with any mode
+ * LOSSES=n         up to n times a broker comes back with its log cut anywhere, and reports that as a loss
+ * OS               flush.mode=os: the LOSSES are power cuts, after which a replica reports that a tail may be gone
+ * SILENT           the LOSSES go unnoticed, and the controller never stops waiting for a spare report
+ * WAIT             with SILENT: it does stop waiting
  * QUORUM           flush.mode=quorum, together with POWER_CUTS: the commit mode changes between QUORUM and COMMIT
  * HAND_OVERS       the controller moves leadership though the leader lives
  * MARKS            followers have a high watermark, too, and begin to lead with it
  * M_...            deliberate mistakes: the checker must find them
  * REACH_...        claims that something interesting never happens: the checker must refute them
  */
+
+#if defined(SILENT) && defined(WAIT)
+#define MAY_FORFEIT         /* a leader that was elected for its report may lack committed records */
+#endif
+
+/* What a restarted replica reports [LostReplica.Cause]. */
+#define WHOLE 0
+#define TAIL 1
+#define LOST 2
+#if defined(OS)
+#define CAUSE_OF_LOSS TAIL
+#elif defined(SILENT) || defined(M_LOSS_NOT_TOLD)
+#define CAUSE_OF_LOSS WHOLE
+#else
+#define CAUSE_OF_LOSS LOST
+#endif
+#ifdef M_TAILS_IGNORED
+#define CAUSE_OF_POWER_CUT WHOLE
+#else
+#define CAUSE_OF_POWER_CUT (isQuorum * TAIL)
+#endif
 
 #define BROKERS 3
 #define NOBODY 3
@@ -69,14 +96,17 @@ byte eligible = 0;
 byte fenced = 0;
 /* Who has been proposed to join under the present partition epoch, by its present broker epoch. */
 byte joiners = 0;
+byte doubtful = 0;          /* the members with a report; a winner is in the ISR too, until it is confirmed */
+byte tails = 0;             /* the doubtful replicas that may have lost an unflushed tail */
+byte reported[BROKERS] = 0; /* the rank of a doubtful replica's log [LostMember] */
 #ifdef QUORUM
 bit isQuorum = 1;           /* the commit mode is QUORUM, and otherwise COMMIT */
-byte doubtful = 0;
-byte reported[BROKERS] = 0; /* the rank of a doubtful replica's log [LostMember] */
 #else
 #define isQuorum false
-#define doubtful 0
 #endif
+
+#define MEMBERS (isr | eligible | doubtful)
+#define HAS_WINNER ((isr & doubtful) != 0)
 
 /* ---- the brokers */
 
@@ -103,11 +133,13 @@ byte epochStart[BROKERS] = 0;
 byte joining[BROKERS] = 0;  /* whom it has proposed to join under the partition epoch that it knows */
 byte known[9] = 0;          /* by leader * 3 + follower: 0 unknown, else the position acknowledged, plus 1 */
 #define POSITION_KNOWN(l, f) known[(l) * 3 + (f)]
+byte seesCandidates = 0;    /* the leaders that know of a member outside the ISR */
+byte seesOwnReport = 0;     /* the leaders that know that they are unconfirmed winners */
+byte refused[BROKERS] = 0;  /* the fenced members, whose Follow such a leader refuses */
 #ifdef QUORUM
 byte knownEnds[9] = 0;      /* like `known`, for the log end */
 #define END_KNOWN(l, f) knownEnds[(l) * 3 + (f)]
 byte seesQuorum = 1;        /* the leaders that take the commit mode for QUORUM */
-byte seesCandidates = 0;    /* the leaders that know of an eligible or doubtful replica */
 byte changing[BROKERS] = 0; /* the set with which it has proposed the other commit mode, under the epoch it knows */
 #endif
 
@@ -148,8 +180,6 @@ byte lastLeader = 0;
 #define SCRATCH hidden byte
 #endif
 SCRATCH live;
-SCRATCH holders;
-SCRATCH outside;
 SCRATCH oldLeader;
 SCRATCH oldIsr;
 SCRATCH oldEligible;
@@ -166,8 +196,6 @@ SCRATCH isAgreed;
 inline clearScratch() {
 #ifdef BREADTH_FIRST
     live = 0;
-    holders = 0;
-    outside = 0;
     oldLeader = 0;
     oldIsr = 0;
     oldEligible = 0;
@@ -235,8 +263,6 @@ inline outdate(l) {
         END_KNOWN(l, 0) = (seenIsr[l] == ALL -> END_KNOWN(l, 0) : 0);
         END_KNOWN(l, 1) = (seenIsr[l] == ALL -> END_KNOWN(l, 1) : 0);
         END_KNOWN(l, 2) = (seenIsr[l] == ALL -> END_KNOWN(l, 2) : 0);
-#else
-        knowsRegistration[l] = ALL;
 #endif
         POSITION_KNOWN(l, 0) = (HAS(COUNTED(l), 0) -> POSITION_KNOWN(l, 0) : 0);
         POSITION_KNOWN(l, 1) = (HAS(COUNTED(l), 1) -> POSITION_KNOWN(l, 1) : 0);
@@ -249,16 +275,25 @@ inline outdate(l) {
 
 #define HOLDS_COMMITTED(b) (PREFIX(log[b], committedEnd) == committed)
 
-/* R3, and more: whoever may be chosen as leader has all that any leader ever took for committed. */
+#define HOLDERS (HOLDS_COMMITTED(0) | (HOLDS_COMMITTED(1) << 1) | (HOLDS_COMMITTED(2) << 2))
+
+/* R3, and more: a replica that may lead without a comparison has all that any leader ever took for committed. */
 inline checkMembers() {
-    assert(!HAS(isr | eligible, 0) || HOLDS_COMMITTED(0));
-    assert(!HAS(isr | eligible, 1) || HOLDS_COMMITTED(1));
-#ifdef QUORUM
-    /* Any two replicas that have kept their disks get a leader. */
-    assert(!isQuorum || SIZE(isr | eligible | doubtful) + LOST_DISKS >= BROKERS);
+#ifdef MAY_FORFEIT
+    assert((MEMBERS & ~doubtful & ~HOLDERS) == 0);
+    assert((MEMBERS & HOLDERS) != 0);
+#else
+    assert(((isr | eligible) & ~HOLDERS) == 0);
 #endif
-    assert(!HAS(isr | eligible, 2) || HOLDS_COMMITTED(2))
+    /* Any two replicas that have kept their disks get a leader. */
+    assert(!isQuorum || SIZE(MEMBERS) + LOST_DISKS >= BROKERS)
 }
+
+#ifdef MAY_FORFEIT
+#define IS_EXCUSED(l) HAS(seesOwnReport, l)
+#else
+#define IS_EXCUSED(l) false
+#endif
 
 /* R2 for the log of b, which has grown. */
 inline checkLog(b) {
@@ -291,7 +326,7 @@ inline checkStart(b) {
     assert(!isLed);
 #endif
     isLed = 1;
-    assert(HOLDS_COMMITTED(b));
+    assert(HOLDS_COMMITTED(b) || IS_EXCUSED(b));
     assert(highWatermark[b] <= committedEnd)
 }
 
@@ -299,7 +334,7 @@ inline checkStart(b) {
  * R5 at a commit by b, which may be deposed: those who lead later epochs by now have the record, too. Of what leaders of
  * later epochs still have committed they may lack some.
  */
-#define HAS_COMMITTED_BY(l, b) (PREFIX(log[l], highWatermark[b]) == PREFIX(committed, highWatermark[b]))
+#define HAS_COMMITTED_BY(l, b) (IS_EXCUSED(l) || PREFIX(log[l], highWatermark[b]) == PREFIX(committed, highWatermark[b]))
 inline checkLaterLeaders(b) {
     assert(!IS_LEADING(0) || seenLeaderEpoch[0] <= seenLeaderEpoch[b] || HAS_COMMITTED_BY(0, b));
     assert(!IS_LEADING(1) || seenLeaderEpoch[1] <= seenLeaderEpoch[b] || HAS_COMMITTED_BY(1, b));
@@ -313,61 +348,48 @@ inline beginDraft() {
     oldEpoch = leaderEpoch;
     oldIsr = isr;
     oldEligible = eligible;
-    oldDoubtful = doubtful;
-    holders = isr | eligible
+    oldDoubtful = doubtful
 }
 
-#ifdef QUORUM
 inline keepDoubtful(kept) {
     doubtful = doubtful & (kept);
+    tails = tails & doubtful;
     reported[0] = (HAS(doubtful, 0) -> reported[0] : 0);
     reported[1] = (HAS(doubtful, 1) -> reported[1] : 0);
     reported[2] = (HAS(doubtful, 2) -> reported[2] : 0)
 }
 
-/* The former members are no longer needed [PartitionChangeBuilder.acceptProposal]. */
-inline confirm(members, mode) {
-    holders = holders & (members);
-    keepDoubtful(0);
-    isQuorum = mode
+/* A replica that leaves the ISR stays a member. */
+inline changeIsr(next) {
+    eligible = (eligible | isr) & ~(next) & ~doubtful;
+    isr = next
 }
 
-#ifdef M_FIRST_DOUBTFUL_LEADS
-#define DOUBTFUL_NEEDED 1
+/* The former members are no longer needed [PartitionChangeBuilder.acceptProposal]. */
+inline confirm(members) {
+    isr = members;
+    eligible = 0;
+    keepDoubtful(0)
+}
+
+#ifdef M_CONFIRMS_BELOW_MINIMUM
+#define CONFIRMS(set) true
 #else
-#define DOUBTFUL_NEEDED 2
+#define CONFIRMS(set) (isQuorum -> (set) == ALL : SIZE(set) >= MINIMUM)
 #endif
+
+/* The comparison of logs [LogElection]. */
+#ifdef M_FIRST_DOUBTFUL_LEADS
+#define SUFFICE(set) ((set) != 0)
+#else
+#define SUFFICE(set) (((set) & ~tails) != 0 || (isQuorum && SIZE(set) >= 2))
+#endif
+#define HAS_SPARE(set) (SUFFICE((set) & ~1) && SUFFICE((set) & ~2) && SUFFICE((set) & ~4))
+#define LIVE_REPORTS (doubtful & ~fenced)
 #define RANK(b) (end[b] == 0 -> 0 : EPOCH_OF(AT(log[b], end[b] - 1)) * 8 + end[b])
 #define OUTRANKS(b, other, set) (!HAS(set, other) || reported[b] >= reported[other])
 #define IS_LONGEST(b, set) (HAS(set, b) && OUTRANKS(b, 0, set) && OUTRANKS(b, 1, set) && OUTRANKS(b, 2, set))
 #define LONGEST(set) (IS_LONGEST(0, set) -> 1 : (IS_LONGEST(1, set) -> 2 : 4))
-#endif
-
-inline changeIsr(next) {
-    outside = 0;
-    if
-#ifdef M_ELIGIBLE_NEVER_EMPTIED
-    :: true -> outside = holders & ~(next)
-#else
-    :: SIZE(next) < MINIMUM || isQuorum -> outside = holders & ~(next)
-    :: else
-#endif
-    fi;
-    holders = holders | (next);
-    isr = next;
-#ifdef QUORUM
-    keepDoubtful(~isr);
-#ifdef M_SMALLER_ISR_NOT_CONFIRMED
-    if
-    :: isQuorum && SIZE(isr) == 2 ->
-        confirm(isr, false);
-        outside = 0
-    :: else
-    fi;
-#endif
-#endif
-    eligible = outside
-}
 
 inline startLeader(b) {
     assert(HAS(isr, b));
@@ -385,42 +407,69 @@ inline startLeader(b) {
     forsakeAll()
 }
 
+inline electAlone() {
+#ifdef REACH_ELIGIBLE_LEADER
+    assert(committedEnd == 0 || (live & eligible) == 0);
+#endif
+#ifdef REACH_DOUBTFUL_LEADER
+    assert((live & doubtful) == 0 || (LIVE_REPORTS & ~HOLDERS) == 0);
+#endif
+    live = FIRST(live);
+    changeIsr(BIT(live));
+    startLeader(live)
+}
+
+#ifdef M_NO_TAKE_OVER
+#define MAY_LOSE_TO_OTHERS false
+#else
+#define MAY_LOSE_TO_OTHERS HAS_WINNER
+#endif
+
+/* The partition has no leader if all members have lost power with flush.mode=os: unclean elections are left out. */
 inline settle() {
     live = isr & ~fenced;
     if
-    :: live != 0 ->
-        changeIsr(live);
-        if
-        :: leader != NOBODY && HAS(live, leader)
-        :: else -> startLeader(FIRST(live))
-        fi
-    :: else ->
+    :: live != 0 && MAY_LOSE_TO_OTHERS && (eligible & ~fenced) != 0 ->
         live = eligible & ~fenced;
-#ifdef QUORUM
+        electAlone()
+    :: live != 0 && MAY_LOSE_TO_OTHERS && (eligible & ~fenced) == 0 && !IS_LONGEST(FIRST(isr), LIVE_REPORTS) ->
+        live = LONGEST(LIVE_REPORTS);
+        electAlone()
+    :: live == 0 ->
+        live = eligible & ~fenced;
         if
-        :: live == 0 && SIZE(doubtful & ~fenced) >= DOUBTFUL_NEEDED ->
-            live = LONGEST(doubtful & ~fenced);
-#ifdef REACH_DOUBTFUL_LEADER
-            assert(LOST_DISKS == 0 || committedEnd == 0 || (HAS(doubtful, 0) -> HOLDS_COMMITTED(0) : true));
-#endif
+        :: live == 0 && SUFFICE(LIVE_REPORTS) && (HAS_SPARE(LIVE_REPORTS) || LIVE_REPORTS == MEMBERS) ->
+            live = LONGEST(LIVE_REPORTS)
         :: else
         fi;
-#endif
 #ifdef M_LEADER_OUTSIDE_BOTH_SETS
         live = (live != 0 -> live : ALL & ~fenced);
 #endif
         if
-        :: live != 0 ->
-            live = FIRST(live);
-            changeIsr(BIT(live));
-            startLeader(live);
-#ifdef REACH_ELIGIBLE_LEADER
-            assert(committedEnd == 0);
-#endif
+        :: live != 0 -> electAlone()
         :: else ->
             leader = NOBODY;
             forsakeAll()
         fi
+    :: else ->
+        changeIsr(live);
+#ifdef M_SMALLER_ISR_NOT_CONFIRMED
+        if
+        :: isQuorum && SIZE(isr) == 2 ->
+            confirm(isr);
+            isQuorum = false
+        :: else
+        fi;
+#endif
+        if
+        :: leader != NOBODY && HAS(live, leader)
+        :: else -> startLeader(FIRST(live))
+        fi
+    fi;
+    /* A winner's report goes when no other member is left to compare it with. */
+    if
+    :: MEMBERS == isr -> keepDoubtful(0)
+    :: else
     fi
 }
 
@@ -444,13 +493,13 @@ inline endSilently() {
 
 inline endDraft() {
     endSilently();
-    fenced = fenced & (isr | eligible | doubtful); /* who is in none of the sets may as well be let in again at once */
+    fenced = fenced & MEMBERS; /* any other replica may as well be unfenced at once */
     checkMembers()
 }
 
 /* Within the bounds, whatever follows: without b no leadership need begin, or there may be one more. */
 #define MAY_DO_WITHOUT(b) (leader != (b) || leaderEpoch < LEADER_EPOCHS)
-#define MAY_LET_IN (leader != NOBODY || leaderEpoch < LEADER_EPOCHS)
+#define MAY_LET_IN ((leader != NOBODY && !HAS_WINNER) || leaderEpoch < LEADER_EPOCHS)
 
 /* ---- what a broker does when it hears of the metadata [PartitionReplica, LeaderRole, FollowerRole] */
 
@@ -473,8 +522,10 @@ inline endRoles(b) {
 #ifdef QUORUM
     changing[b] = 0;
     seesQuorum = seesQuorum & ~BIT(b);
-    seesCandidates = seesCandidates & ~BIT(b);
 #endif
+    seesCandidates = seesCandidates & ~BIT(b);
+    seesOwnReport = seesOwnReport & ~BIT(b);
+    refused[b] = 0;
     epochStart[b] = 0;
     seenIsr[b] = 0;
     knowsRegistration[b] = 0;
@@ -495,6 +546,12 @@ inline forgetIfRegisteredAnew(b, f) {
     POSITION_KNOWN(b, f) = (HAS(knowsRegistration[b], f) -> POSITION_KNOWN(b, f) : 0)
 }
 
+#ifdef M_FENCED_MEMBER_FOLLOWS
+#define TO_REFUSE 0
+#else
+#define TO_REFUSE (HAS_WINNER -> fenced & MEMBERS : 0)
+#endif
+
 inline learn(b) {
     if
     :: seenLeaderEpoch[b] != leaderEpoch || seenLeader[b] != leader ->
@@ -505,6 +562,7 @@ inline learn(b) {
         if
         :: leader == b ->
             epochStart[b] = end[b];
+            seesOwnReport = seesOwnReport | (HAS_WINNER << b);
             checkStart(b);
 #ifdef REACH_LEADER_AFTER_COMMIT
             assert(committedEnd == 0);
@@ -534,8 +592,12 @@ inline learn(b) {
         seenIsr[b] = isr;
 #ifdef QUORUM
         seesQuorum = seesQuorum & ~BIT(b) | (isQuorum << b);
-        seesCandidates = seesCandidates & ~BIT(b) | (((eligible | doubtful) != 0) << b);
 #endif
+#ifndef M_COMMITS_BEFORE_CONFIRMATION
+        seesCandidates = seesCandidates & ~BIT(b) | ((MEMBERS != isr) << b);
+#endif
+        seesOwnReport = seesOwnReport & ~BIT(b) | (HAS_WINNER << b);
+        refused[b] = TO_REFUSE;
         knowsRegistration[b] = ALL;
         knowsPartition = knowsPartition | BIT(b)
     :: else
@@ -543,15 +605,21 @@ inline learn(b) {
 }
 
 #define HAS_NEWS(b) (seenLeader[b] != leader || (leader != NOBODY && seenLeaderEpoch[b] != leaderEpoch) \
-    || (leader == (b) && (!HAS(knowsPartition, b) || knowsRegistration[b] != ALL)))
+    || (leader == (b) && (!HAS(knowsPartition, b) || knowsRegistration[b] != ALL || refused[b] != TO_REFUSE)))
 
 /* ---- Follow and Following [EpochHistory] */
+
+#ifdef M_UNKNOWN_BROKER_EPOCH_FOLLOWS
+#define KNOWS_BROKER_EPOCH(l, f) true
+#else
+#define KNOWS_BROKER_EPOCH(l, f) HAS(knowsRegistration[l], f)
+#endif
 
 /* Sets `target`: the lesser end of the greatest epoch that both logs have, 0 where there is none. */
 inline agree(f, l) {
     target = 0;
     isAgreed = 0;
-    age = LEADER_EPOCHS;
+    age = leaderEpoch;
     do
     :: age > 0 && !isAgreed ->
         mine = 0;
@@ -627,11 +695,7 @@ inline join(l, f) {
     printf("broker %d, leader of epoch %d, proposes that %d joins\n", l, seenLeaderEpoch[l], f)
 }
 
-#ifdef M_COMMITS_BELOW_MINIMUM
-#define IS_LARGE_ENOUGH(l) true
-#else
 #define IS_LARGE_ENOUGH(l) (SIZE(seenIsr[l]) >= MINIMUM)
-#endif
 
 #define HAS_POSITION(l, f, offset) ((f) == (l) || !HAS(COUNTED(l), f) || POSITION_KNOWN(l, f) > (offset))
 
@@ -667,7 +731,7 @@ inline join(l, f) {
     changing[_pid] = set; \
     printf("broker %d proposes the other commit mode with the set %d\n", _pid, set) }
 #else
-#define MAY_COMMIT(l) ALL_HAVE_NEXT(l)
+#define MAY_COMMIT(l) (!HAS(seesCandidates, l) && ALL_HAVE_NEXT(l))
 #endif
 
 /* The high watermark moves by one; what waits for it is acknowledged, and consumers see it. */
@@ -708,7 +772,7 @@ inline forgetRegistration(l, b) {
     knowsRegistration[l] = (seenLeaderEpoch[l] == leaderEpoch -> knowsRegistration[l] & ~BIT(b) : knowsRegistration[l])
 }
 
-inline restart(b, newEnd, isLoss) {
+inline restart(b, newEnd, cause) {
     endRoles(b);
     forgetFollowers(b);
     seenLeader[b] = NOBODY;
@@ -739,35 +803,24 @@ inline restart(b, newEnd, isLoss) {
 
     beginDraft();
     fenced = fenced & ~BIT(b);
-#if defined(QUORUM) && !defined(M_TAILS_IGNORED)
-    /* Any restart may have been a power cut. */
     if
-    :: !isLoss && isQuorum && HAS(isr | eligible | doubtful, b) ->
+    :: HAS(MEMBERS, b) ->
         isr = isr & ~BIT(b);
         eligible = eligible & ~BIT(b);
-        holders = holders & ~BIT(b);
-        doubtful = doubtful | BIT(b);
-        reported[b] = RANK(b)
+        if
+        :: cause == LOST -> keepDoubtful(~BIT(b))
+        :: else ->
+            doubtful = doubtful | BIT(b);
+            tails = tails | ((cause == TAIL) << b);
+            reported[b] = RANK(b)
+        fi
     :: else
     fi;
-#endif
-#ifndef M_LOSS_NOT_TOLD
-    if
-    :: isLoss ->
-#ifdef QUORUM
-        keepDoubtful(~BIT(b));
-#endif
-        isr = isr & ~BIT(b);
-        eligible = eligible & ~BIT(b);
-        holders = holders & ~BIT(b)
-    :: else
-    fi;
-#endif
     settle();
     endDraft();
     learn(b);
-    printf("broker %d restarts: log end %d, leader %d in epoch %d, in-sync set %d, eligible %d\n", b, end[b], leader,
-        leaderEpoch, isr, eligible);
+    printf("broker %d restarts: log end %d, leader %d in epoch %d, in-sync set %d, eligible %d, doubtful %d\n", b, end[b],
+        leader, leaderEpoch, isr, eligible, doubtful);
     clearScratch()
 }
 
@@ -779,7 +832,7 @@ endless:
 
     /* As a leader. */
     :: d_step {
-        IS_LEADING(_pid) && appended < RECORDS ->
+        IS_LEADING(_pid) && !HAS(seesOwnReport, _pid) && appended < RECORDS ->
         appended++;
         recordEpochs = recordEpochs | (seenLeaderEpoch[_pid] << (3 * (appended - 1)));
         log[_pid] = log[_pid] | (appended << (3 * end[_pid]));
@@ -808,7 +861,8 @@ endless:
 
     /* As a follower. The leader takes the Follow and the follower truncates, in one step. */
     :: d_step {
-        LEADER_ANSWERS(_pid) && HAS(knowsRegistration[seenLeader[_pid]], _pid) && !HAS(following, _pid) ->
+        LEADER_ANSWERS(_pid) && KNOWS_BROKER_EPOCH(seenLeader[_pid], _pid) && !HAS(following, _pid) &&
+        !HAS(refused[seenLeader[_pid]], _pid) ->
         agree(_pid, seenLeader[_pid]);
 #ifdef M_TRUNCATE_TO_HIGH_WATERMARK
         target = highWatermark[_pid];
@@ -865,7 +919,7 @@ endless:
         MAY_CRASH && MAY_RESTART(_pid) ->
         COUNT_CRASH
         printf("broker %d crashes\n", _pid);
-        restart(_pid, end[_pid], false)
+        restart(_pid, end[_pid], WHOLE)
     }
 #ifdef MARKS
     :: d_step {
@@ -873,21 +927,21 @@ endless:
         COUNT_CRASH
         printf("broker %d crashes, its high watermark was not recorded\n", _pid);
         highWatermark[_pid] = 0;
-        restart(_pid, end[_pid], false)
+        restart(_pid, end[_pid], WHOLE)
     }
 #endif
 #ifdef POWER_CUTS
     :: d_step {
-        MAY_CRASH && MAY_RESTART(_pid) && flushed[_pid] < end[_pid] ->
+        MAY_CRASH && MAY_RESTART(_pid) && (flushed[_pid] < end[_pid] || isQuorum) ->
         COUNT_CRASH
         printf("broker %d loses power, and all that was not flushed\n", _pid);
-        restart(_pid, flushed[_pid], false)
+        restart(_pid, flushed[_pid], CAUSE_OF_POWER_CUT)
     }
     :: d_step {
         MAY_CRASH && MAY_RESTART(_pid) && flushed[_pid] + 1 < end[_pid] ->
         COUNT_CRASH
         printf("broker %d loses power, and some that was not flushed\n", _pid);
-        restart(_pid, flushed[_pid] + 1, false)
+        restart(_pid, flushed[_pid] + 1, CAUSE_OF_POWER_CUT)
     }
 #endif
 #ifdef LOSSES
@@ -895,19 +949,19 @@ endless:
         losses < LOSSES && MAY_RESTART(_pid) ->
         losses++;
         printf("broker %d cannot vouch for its log, which is whole by chance\n", _pid);
-        restart(_pid, end[_pid], true)
+        restart(_pid, end[_pid], CAUSE_OF_LOSS)
     }
     :: d_step {
         losses < LOSSES && MAY_RESTART(_pid) && end[_pid] > 0 ->
         losses++;
         printf("broker %d loses its log\n", _pid);
-        restart(_pid, 0, true)
+        restart(_pid, 0, CAUSE_OF_LOSS)
     }
     :: d_step {
         losses < LOSSES && MAY_RESTART(_pid) && end[_pid] > 1 ->
         losses++;
         printf("broker %d loses its log but for the first record\n", _pid);
-        restart(_pid, 1, true)
+        restart(_pid, 1, CAUSE_OF_LOSS)
     }
 #endif
     /* A process that was fenced resumes its session: the same command, without losses. */
@@ -947,14 +1001,31 @@ inline fence(set) {
 #else
 #define MAY_ARRIVE(set) HAS(knowsPartition, leader) && ((set) & ~(isr | joiners)) == 0
 #endif
-#define MAY_ACCEPT(set) (leader != NOBODY && HAS(set, leader) && IS_LEADING(leader) && \
+/* After the fault no winner is confirmed, because that may lose records. It is the price of not waiting any longer. */
+#ifdef MAY_FORFEIT
+#define MAY_BE_CONFIRMED(set) (losses == 0 || !HAS_WINNER || SIZE(set) < MINIMUM)
+#else
+#define MAY_BE_CONFIRMED(set) true
+#endif
+#define MAY_ACCEPT(set) (leader != NOBODY && MAY_BE_CONFIRMED(set) && HAS(set, leader) && IS_LEADING(leader) && \
     seenLeaderEpoch[leader] == leaderEpoch && MAY_ARRIVE(set) && ((set) & ~isr & fenced) == 0 && \
-    ((set) != isr || joining[leader] != 0))
+    ((set) != isr || joining[leader] != 0 || (MEMBERS != isr && CONFIRMS(set))))
+
+/* The ISR of a winner grows only by a confirmation. */
+inline acceptProposal(members) {
+    if
+    :: CONFIRMS(members) -> confirm(members)
+    :: !CONFIRMS(members) && !HAS_WINNER ->
+        keepDoubtful(~members);
+        changeIsr(members)
+    :: else
+    fi
+}
 
 #define ACCEPT(set) :: d_step { \
     MAY_ACCEPT(set) -> \
     beginDraft(); \
-    changeIsr(set); \
+    acceptProposal(set); \
     settle(); \
     nextPartitionEpoch(); \
     checkMembers(); \
@@ -984,11 +1055,22 @@ inline fence(set) {
 active proctype Controller() {
 endless:
     do
-    :: d_step { HAS((isr | eligible | doubtful) & ~fenced, 0) && MAY_DO_WITHOUT(0) -> fence(1) }
-    :: d_step { HAS((isr | eligible | doubtful) & ~fenced, 1) && MAY_DO_WITHOUT(1) -> fence(2) }
-    :: d_step { HAS((isr | eligible | doubtful) & ~fenced, 2) && MAY_DO_WITHOUT(2) -> fence(4) }
+    :: d_step { HAS(MEMBERS & ~fenced, 0) && MAY_DO_WITHOUT(0) -> fence(1) }
+    :: d_step { HAS(MEMBERS & ~fenced, 1) && MAY_DO_WITHOUT(1) -> fence(2) }
+    :: d_step { HAS(MEMBERS & ~fenced, 2) && MAY_DO_WITHOUT(2) -> fence(4) }
     /* All brokers fall silent at once: one command. */
-    :: d_step { ((isr | eligible) & ~fenced) != 0 -> fence(ALL) }
+    :: d_step { (MEMBERS & ~fenced) != 0 -> fence(ALL) }
+#if !defined(SILENT) || defined(WAIT)
+    :: d_step {
+        leader == NOBODY && SUFFICE(LIVE_REPORTS) && leaderEpoch < LEADER_EPOCHS ->
+        beginDraft();
+        live = LONGEST(LIVE_REPORTS);
+        electAlone();
+        endDraft();
+        printf("the controller stops waiting, and elects %d in epoch %d\n", leader, leaderEpoch);
+        clearScratch()
+    }
+#endif
     ACCEPT(1)
     ACCEPT(2)
     ACCEPT(3)
@@ -999,11 +1081,10 @@ endless:
 #ifdef QUORUM
     :: d_step {
         leader != NOBODY && IS_LEADING(leader) && seenLeaderEpoch[leader] == leaderEpoch && changing[leader] != 0 &&
-        MAY_ARRIVE(changing[leader]) && (changing[leader] & ~isr & fenced) == 0 ->
+        MAY_ARRIVE(changing[leader]) && (changing[leader] & ~isr & fenced) == 0 && MAY_BE_CONFIRMED(changing[leader]) ->
         beginDraft();
-        target = changing[leader];
-        confirm(target, !isQuorum);
-        changeIsr(target);
+        confirm(changing[leader]);
+        isQuorum = !isQuorum;
         settle();
         nextPartitionEpoch();
         checkMembers();
