@@ -43,7 +43,8 @@ final class LogRepairCommand implements Callable<Integer> {
             String damage,
             long logEndOffset,
             List<String> keptIn,
-            List<Range> damagedRanges) {}
+            List<Range> damagedRanges,
+            List<String> steps) {}
 
     record Range(long firstOffset, long lastOffset) {}
 
@@ -110,7 +111,8 @@ final class LogRepairCommand implements Callable<Integer> {
                                 done.keptIn(),
                                 done.damagedRanges().stream()
                                         .map(range -> new Range(range.startOffset(), range.endOffset() - 1))
-                                        .toList())));
+                                        .toList(),
+                                done.steps())));
             } catch (IOException failed) {
                 failures.add(name + " cannot be repaired: " + DiskFault.describe(failed));
             }
@@ -135,6 +137,7 @@ final class LogRepairCommand implements Callable<Integer> {
         return log.topic() + "-" + log.partition() + " ends at offset " + log.logEndOffset()
                 + " now, and may lack acknowledged records"
                 + "\n  damage: " + log.damage()
+                + log.steps().stream().map(step -> "\n  step: " + step).collect(Collectors.joining())
                 + (log.keptIn().isEmpty() ? "" : "\n  kept in: " + String.join(", ", log.keptIn()))
                 + log.damagedRanges().stream()
                         .map(range -> "\n  still damaged: offsets " + range.firstOffset() + " to " + range.lastOffset())

@@ -39,8 +39,16 @@ final class LogRepairCommandTest {
         Files.delete(root.resolve(".clean-shutdown"));
         String partition = segment.getParent().toString();
 
+        assertThat(run(1, "log", "dump", "--verify", partition))
+                .contains("\nrecovery orders-0: Refuse to open the log: ");
         assertThat(run(0, "log", "repair", partition))
-                .contains("ends at offset", "\n  damage: ", ".1-kept", "--unclean");
+                .contains(
+                        "ends at offset",
+                        "\n  damage: ",
+                        "\n  step: Save the segments",
+                        "\n  step: Cut ",
+                        ".1-kept",
+                        "--unclean");
         run(0, "log", "dump", "--verify", partition);
         assertThat(run(0, "log", "repair", root.toString()))
                 .isEqualTo("no log is too damaged to open; to check all records, run: lograft log dump --verify\n");

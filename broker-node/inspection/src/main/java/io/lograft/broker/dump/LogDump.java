@@ -15,10 +15,12 @@ public final class LogDump {
     private final LogDumpOutput out;
     private final LogDumpOptions options;
     private final JournalDump journals;
+    private final RecoveryPlanDump plans;
 
     private LogDump(LogDumpOutput out) {
         this.out = out;
         this.journals = new JournalDump(out);
+        this.plans = new RecoveryPlanDump(out);
         this.options = out.options();
     }
 
@@ -54,13 +56,18 @@ public final class LogDump {
                 RemoteStorageObjectDump.dump(out, path + "/" + name);
             }
         } else if (isPartition(names)) {
-            PartitionDump.dump(out, journals, path);
+            partition(path);
         } else if (isLogDirectory(names)) {
             logDirectory(path, names);
         } else {
             throw new IOException(
                     path + " is neither a partition's directory, nor a log directory, nor a metadata directory");
         }
+    }
+
+    private void partition(String path) throws IOException {
+        PartitionDump.dump(out, journals, path);
+        plans.dump(path);
     }
 
     private static boolean isPartition(List<String> names) {
@@ -91,7 +98,7 @@ public final class LogDump {
                 continue;
             }
             if (LogDumpFileNames.isPartition(name)) {
-                PartitionDump.dump(out, journals, child);
+                partition(child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
             } else if (name.endsWith("-kept")) {

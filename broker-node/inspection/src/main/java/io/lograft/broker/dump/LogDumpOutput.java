@@ -17,6 +17,8 @@ final class LogDumpOutput {
 
     private record Remark(String file, Optional<Long> position, Optional<Long> offset, String text) {}
 
+    private record RecoveryStep(String file, String text) {}
+
     private record Summary(String path, @Json.Flat Counts counts, boolean isGood) {}
 
     private final LogDumpOptions options;
@@ -112,6 +114,11 @@ final class LogDumpOutput {
         print(finding("notice", file, position, offset, text));
     }
 
+    /** Reports one step of the recovery that a start would run. It counts neither as a problem nor as a notice. */
+    void recoveryStep(String directory, String sentence) {
+        print(new LogDumpEntry("recovery", new RecoveryStep(directory, sentence)));
+    }
+
     private static LogDumpEntry finding(String kind, String file, long position, long offset, String text) {
         return new LogDumpEntry(
                 kind,
@@ -141,9 +148,15 @@ final class LogDumpOutput {
     }
 
     private void write(LogDumpEntry document) {
-        out.println(options.isJson() ? Json.write(document) : document.toText());
+        out.println(options.isJson() ? Json.write(document) : textOf(document));
         if (out.checkError()) {
             throw new OutputEndedException();
         }
+    }
+
+    private static String textOf(LogDumpEntry document) {
+        return document.fields() instanceof RecoveryStep(String directory, String sentence)
+                ? document.kind() + " " + LogDumpFileNames.of(directory) + ": " + sentence
+                : document.toText();
     }
 }

@@ -29,13 +29,18 @@ final class LogDumpTextFileReader {
 
     /** The offset of one partition in a checkpoint of a log directory; 0 where it has none. */
     static long checkpointed(String path, String partitionName) throws IOException {
+        return findCheckpointed(path, partitionName).orElse(0);
+    }
+
+    /** Returns the offset of one partition in a checkpoint of a log directory, if it has one. */
+    static OptionalLong findCheckpointed(String path, String partitionName) throws IOException {
         String start = LogDumpFileNames.topic(partitionName) + " " + LogDumpFileNames.partition(partitionName) + " ";
         for (String line : checkpoint(path).orElse(List.of())) {
             if (line.startsWith(start)) {
-                return number(line.substring(start.length())).orElse(0);
+                return number(line.substring(start.length()));
             }
         }
-        return 0;
+        return OptionalLong.empty();
     }
 
     /** The number in the line {@code name: number}. */

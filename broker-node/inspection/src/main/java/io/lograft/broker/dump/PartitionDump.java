@@ -125,7 +125,8 @@ final class PartitionDump {
      */
     private boolean isLeftover(String name) {
         boolean isLeftover = name.matches(".*\\.(tmp|deleted|cleaned|replaced|swap)");
-        if (isLeftover) {
+        // An epoch mark is named like a leftover, so that older versions delete it.
+        if (isLeftover && !name.endsWith(".epoch.tmp")) {
             out.notice(
                     directory + "/" + name,
                     -1,

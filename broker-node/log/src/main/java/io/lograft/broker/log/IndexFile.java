@@ -30,6 +30,8 @@ final class IndexFile {
     private int pendingCount;
     /** A write failed: the file may have bytes beyond its entries, which the next write covers. */
     private boolean hasRemains;
+    /** Whether all changes stay in memory, for {@link #takeOver}. */
+    private boolean isDraft;
 
     IndexFile(LogFile file, int entryBytes, int writtenCount) {
         this.file = file;
@@ -37,8 +39,22 @@ final class IndexFile {
         this.writtenCount = writtenCount;
     }
 
-    LogFile file() {
-        return file;
+    /** Keeps all later changes in memory, so that the file may be read-only. */
+    void beginDraft() {
+        isDraft = true;
+    }
+
+    /** Takes the entries of a draft of the same file, and cuts the file to those that the draft has kept. */
+    void takeOver(IndexFile draft) throws IOException {
+        file.truncate((long) draft.writtenCount * entryBytes);
+        writtenCount = draft.writtenCount;
+        pending = draft.pending;
+        pendingCount = draft.pendingCount;
+    }
+
+    /** Returns the memory that the unwritten entries take. */
+    int pendingBytes() {
+        return pending.length;
     }
 
     int count() {
@@ -81,7 +97,7 @@ final class IndexFile {
 
     /** Writes to the file if enough waits in memory. */
     void writeIfMany() throws IOException {
-        if (pendingCount >= PENDING_ENTRIES_MAX) {
+        if (pendingCount >= PENDING_ENTRIES_MAX && !isDraft) {
             write();
         }
     }
@@ -111,13 +127,25 @@ final class IndexFile {
             hasRemains = false;
         }
         if (count < writtenCount) {
-            file.truncate((long) count * entryBytes);
+            truncateFile(count);
             writtenCount = count;
             pending = NO_ENTRIES;
             pendingCount = 0;
         } else {
             pending = pending.clone();
             pendingCount = count - writtenCount;
+        }
+    }
+
+    /** Drops all entries, and any part of one. */
+    void clear() throws IOException {
+        truncate(0);
+        truncateFile(0);
+    }
+
+    private void truncateFile(int count) throws IOException {
+        if (!isDraft) {
+            file.truncate((long) count * entryBytes);
         }
     }
 

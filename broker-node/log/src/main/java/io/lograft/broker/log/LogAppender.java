@@ -57,6 +57,7 @@ final class LogAppender {
         Check.atMost(contents.epochs().lastEpoch(), leaderEpoch, "the leader epoch falls");
         BatchHeader placed = header.assigned(contents.active().nextOffset(), leaderEpoch);
         makeRoomFor(size, placed.lastOffset(), nowMs);
+        flushTracker.beforeAppend(leaderEpoch, placed.baseOffset());
         RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
         contents.active().write(batch.duplicate(), nowMs);
         contents.recordBatch(placed, batch, batch.position(), nowMs);
@@ -91,6 +92,9 @@ final class LogAppender {
                     StoredBatchChecks.firstThatFit(left, room, contents.active().baseOffset());
             int size = StoredBatchChecks.sizeBytes(run);
             isCachingForJournal = !hasFollowerReaders && flushTracker.expectsJournal(contents.active(), size);
+            for (BatchHeader header : run) {
+                flushTracker.beforeAppend(header.leaderEpoch(), header.baseOffset());
+            }
             contents.active().write(batches.slice(at, size), nowMs);
             for (BatchHeader header : run) {
                 contents.recordBatch(header, batches, at, nowMs);
@@ -123,6 +127,7 @@ final class LogAppender {
             contents.roll();
         }
         contents.active().truncateFailedWrite();
+        flushTracker.beforeAppend(header.leaderEpoch(), header.baseOffset());
         contents.active().write(batch.duplicate(), nowMs);
         contents.recordPlaceholder(header);
         contents.roll();
@@ -191,6 +196,8 @@ final class LogAppender {
             return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
         }
         BatchHeader first = headers.getFirst();
+        // The snapshot's fsync makes the epoch's mark durable before the batch is.
+        flushTracker.beforeAppend(first.leaderEpoch(), start.offset());
         files.writeSnapshot(
                 base, ProducerSnapshotCodec.encode(contents.producers().entries()));
         Segment written = writeAside(first, batches.slice(at, first.sizeBytes()), nowMs);

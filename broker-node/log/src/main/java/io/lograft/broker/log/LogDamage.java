@@ -103,19 +103,27 @@ public final class LogDamage {
         return PartitionFiles.offsetOf(path);
     }
 
-    /** Makes a verification's damage known, unless its segment has changed since. */
-    public void record(SegmentVerificationResult result) throws IOException {
+    /**
+     * Makes a verification's damage known, and rewrites its wrong leader epochs, which need no other copy. Returns false,
+     * and does nothing, if the segment has changed since.
+     */
+    public boolean record(SegmentVerificationResult result) throws IOException {
         Optional<Segment> segment = find(result.segment());
-        if (segment.isPresent() && result.truncations() == contents.truncations()) {
-            // A placeholder is unknown only if the file that recorded its gap is lost.
-            List<ProducerStateGap> gaps = result.damage().stream()
-                    .filter(found -> found.placeholderEpoch().isPresent()
-                            && !segment.get().damage().contains(found))
-                    .map(found -> ProducerStateGap.UNKNOWN)
-                    .toList();
-            result.damage().forEach(segment.get()::addDamage);
-            contents.damageChanged(contents.damage().known().withGaps(gaps));
+        if (segment.isEmpty() || result.truncations() != contents.truncations()) {
+            return false;
         }
+        for (SegmentVerificationResult.WrongEpoch wrong : result.wrongEpochs()) {
+            segment.get().rewriteEpoch(wrong.position(), wrong.epoch());
+        }
+        // A placeholder is unknown only if the file that recorded its gap is lost.
+        List<ProducerStateGap> gaps = result.damage().stream()
+                .filter(found ->
+                        found.isPlaceholder() && !segment.get().damage().contains(found))
+                .map(found -> ProducerStateGap.UNKNOWN)
+                .toList();
+        result.damage().forEach(segment.get()::addDamage);
+        contents.damageChanged(contents.damage().known().withGaps(gaps));
+        return true;
     }
 
     private Optional<Segment> find(SegmentView view) {
@@ -196,7 +204,7 @@ public final class LogDamage {
 
     /** Begins to rebuild the segment with this offset. If that is the active one, it is closed, and needs a flush. */
     public SegmentRebuild beginRebuild(long offset) throws IOException {
-        if (LeaderEpochReplay.segmentOf(contents.segments(), offset) == contents.active()
+        if (SegmentList.segmentOf(contents.segments(), offset) == contents.active()
                 && !contents.active().isEmpty()) {
             contents.roll();
         }
@@ -294,7 +302,7 @@ public final class LogDamage {
                 && (before.hasTransactions() || contents.producers().hasTransactions())) {
             return earlierRange.map(GiveUpPlanner.Plan::notBefore);
         }
-        long end = LeaderEpochReplay.segmentOf(segments, range.endOffset()).nextOffset();
+        long end = SegmentList.segmentOf(segments, range.endOffset()).nextOffset();
         Optional<List<ProducerStates.Entry>> atEnd =
                 ProducerSnapshotFiles.list(contents.files()).producersAt(end);
         Map<Long, TransactionMarker> nextMarkers = before.openTransactions().isEmpty()
@@ -315,7 +323,7 @@ public final class LogDamage {
 
     /** The cleaner drops a segment's aborted transactions with their records, which other replicas may still have. */
     private boolean mayLackAborts(DamagedRange range) {
-        Segment segment = LeaderEpochReplay.segmentOf(contents.segments(), range.startOffset());
+        Segment segment = SegmentList.segmentOf(contents.segments(), range.startOffset());
         return (segment != contents.active() && !compactions.checkpoint().equals(CompactionCheckpoint.NOTHING))
                 || segment.baseOffset()
                         < Math.max(
@@ -324,7 +332,7 @@ public final class LogDamage {
 
     private Map<Long, TransactionMarker> firstMarkers(long from, long end) throws IOException {
         Map<Long, TransactionMarker> markers = new HashMap<>();
-        LeaderEpochReplay.forEachBatch(contents.segments(), from, end, (walker, file) -> {
+        SegmentList.forEachBatch(contents.segments(), from, end, (walker, file) -> {
             if (!walker.isAtDamage() && walker.header().isControl()) {
                 TransactionMarker.read(walker.bytes(), 0)
                         .ifPresent(marker -> markers.putIfAbsent(marker.producerId(), marker));

@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * <p>Batches can also become durable in the write-ahead journal that all partitions of a log directory share. That may
  * happen before their leader epoch is in the leader epoch checkpoint file. The epoch cannot be lost: the recovery point
  * stays behind these batches until the file is written, and recovery rebuilds the epochs above the recovery point from
- * the batches.
+ * the batches that the journal or an {@linkplain EpochMarkFiles epoch mark} confirms.
  */
 final class LogFlushTracker {
 
@@ -60,7 +60,13 @@ final class LogFlushTracker {
     private Segment flushedSegment;
 
     private int flushedBytes;
+    private final EpochMarkFiles epochMarks;
+    /** The history in the file. Null if the file may have epochs that a truncation has dropped. */
     private EpochHistory writtenEpochs;
+    /** The last checkpointed recovery point, now and when the round in flight began. */
+    private long recordedPoint;
+
+    private long recordedPointOfRound;
 
     /** The flushed offset from which the file of epochs may lack one. Long.MAX_VALUE if it has all that are flushed. */
     private long unwrittenEpochsFrom = Long.MAX_VALUE;
@@ -74,13 +80,19 @@ final class LogFlushTracker {
     private long partialBase = -1;
     private long nextPartialBytes;
 
-    LogFlushTracker(PartitionFiles files, PartitionJournalLink link, Segment active, EpochHistory writtenEpochs) {
+    LogFlushTracker(PartitionFiles files, PartitionJournalLink link, Segment active, LogLoader.Opened opened) {
         this.files = files;
         this.link = link;
         this.flushedOffset = active.nextOffset();
         this.flushedSegment = active;
         this.flushedBytes = active.sizeBytes();
-        this.writtenEpochs = writtenEpochs;
+        this.writtenEpochs = opened.writtenEpochs();
+        this.epochMarks = opened.epochMarks();
+    }
+
+    /** Must be called before a batch of this epoch is written at this offset. */
+    void beforeAppend(int epoch, long offset) throws IOException {
+        epochMarks.beforeAppend(epoch, offset);
     }
 
     long flushedOffset() {
@@ -168,6 +180,7 @@ final class LogFlushTracker {
 
     /** The recovery point was written durably: recovery begins there at the latest. */
     void recoveryPointRecorded(long offset) throws IOException {
+        recordedPoint = offset;
         while (partials != null && partials.size() > 1 && partials.higher(partials.first()) <= offset) {
             files.store().delete(files.path(partials.pollFirst(), PartitionFiles.SNAPSHOT_SUFFIX));
         }
@@ -217,9 +230,11 @@ final class LogFlushTracker {
         boolean isOnlyGrowth = sealed.isEmpty()
                 && unforced.isEmpty()
                 && names == durableNames
-                && (work.epochs() == null || epochs.continues(writtenEpochs));
+                && (work.epochs() == null || (writtenEpochs != null && epochs.continues(writtenEpochs)));
         Optional<JournalWrite> write = journal.filter(usable -> isOnlyGrowth)
-                .flatMap(usable -> link.write(usable, active, flushedBytes, tail));
+                .flatMap(usable -> link.write(usable, active, flushedBytes, tail))
+                .map(batches -> work.epochs() == null ? batches : batches.withNewFileName());
+        recordedPointOfRound = recordedPoint;
         inFlight = new PartitionFlushRound(files, work, write, evictor.take());
         return inFlight;
     }
@@ -235,6 +250,10 @@ final class LogFlushTracker {
         }
         link.completed(round);
         noteEpochs(round);
+        if (round.hasSyncedDirectory()) {
+            // A truncation point that this checkpoint has replaced cannot come back any more.
+            epochMarks.deleteBelow(recordedPointOfRound);
+        }
         flushedSegment = work.active();
         flushedBytes = work.activeBytes();
         flushedOffset = Math.max(flushedOffset, work.endOffset());
@@ -314,12 +333,33 @@ final class LogFlushTracker {
         sealed.remove(segment);
     }
 
-    /** Records a truncation, and deletes the snapshots above the new end. */
-    void truncatedTo(long endOffset) throws IOException {
+    /** Records a truncation, and deletes the snapshots and the epochs above the new end. */
+    void truncatedTo(long endOffset, int lastEpoch) throws IOException {
+        epochMarks.truncateTo(endOffset, lastEpoch);
+        truncateWrittenEpochs(endOffset);
         flushedOffset = Math.min(flushedOffset, endOffset);
         flushedSegment = null;
         deleteSnapshotsAbove(endOffset);
         closeUnforced();
+    }
+
+    /** The file decides the epochs of the batches, so it must not keep one whose offsets other batches will take. */
+    private void truncateWrittenEpochs(long endOffset) throws IOException {
+        recordedPoint = Math.min(recordedPoint, endOffset);
+        EpochHistory before = writtenEpochs;
+        writtenEpochs = null;
+        if (before == null || (inFlight != null && inFlight.work().epochs() != null)) {
+            return; // The void round may still write the file, so the next round has to replace it.
+        }
+        EpochHistory left = before.truncatedTo(endOffset);
+        try {
+            if (!left.equals(before)) {
+                files.writeEpochs(left);
+            }
+            writtenEpochs = left;
+        } catch (DiskFullException full) {
+            return; // The next round replaces the file, before the recovery point passes this offset.
+        }
     }
 
     /** Deletes the snapshots above this offset, including those that are not written yet. */
@@ -382,6 +422,8 @@ final class LogFlushTracker {
 
     /** Resets the state for a log that was emptied and restarts at this offset. */
     void startedOver(long offset) throws IOException {
+        epochMarks.startedOver();
+        truncateWrittenEpochs(0);
         sealed.clear();
         snapshots.clear();
         partials = null;

@@ -30,6 +30,7 @@ public record LogFolderFiles(FileStore store, String folder) {
         store.createDirectory(folder);
         files().writeFirstMetadata(new PartitionFiles.Metadata(topic, mode));
         Segment.create(files(), 0).close();
+        EpochMarkFiles.markEmpty(files(), 0);
     }
 
     /** Returns the topic id in {@code partition.metadata}, or empty if that file is missing or damaged. */

@@ -50,7 +50,7 @@ final class LogTruncation {
         start.beginTruncation(end);
         isUnfinished = true;
         contents.hide(Math.min(start.offset(), end), end, kept);
-        flushTracker.truncatedTo(end);
+        flushTracker.truncatedTo(end, contents.epochs().truncatedTo(end).lastEpoch());
         deleteAfter(kept);
         contents.active().truncateTo(end, contents.config().indexIntervalBytes(), contents.epochs());
         flushTracker.forget(contents.active());

@@ -26,6 +26,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -75,7 +76,11 @@ record PartitionFiles(FileStore store, String directory) {
     private record Swap(String path, long baseOffset, long endOffset) {}
 
     String path(long offset, String suffix) {
-        return directory + "/" + digits(offset) + suffix;
+        return directory + "/" + name(offset, suffix);
+    }
+
+    static String name(long offset, String suffix) {
+        return digits(offset) + suffix;
     }
 
     private static String digits(long offset) {
@@ -113,23 +118,47 @@ record PartitionFiles(FileStore store, String directory) {
      * older ones are deleted too, because a power failure may have undone their renames.
      */
     void deleteLeftovers() throws IOException {
-        List<Long> startsOver = offsets(START_OVER_SUFFIX);
-        if (!startsOver.isEmpty()) {
+        OptionalLong startOver = unfinishedStartOver();
+        if (startOver.isPresent()) {
             List<Segment> segments = new ArrayList<>();
-            finishStartOver(startsOver.getFirst(), segments);
+            finishStartOver(startOver.getAsLong(), segments);
             segments.getFirst().close();
         }
         finishSwaps();
-        List<Long> discarded = offsets(LOG_SUFFIX + DISCARDED_SUFFIX);
-        if (!discarded.isEmpty()) {
-            markFirstSegmentAfter(discarded.getLast());
-            deleteSegmentsBelow(discarded.getLast());
+
+        OptionalLong discarded = lastDiscarded();
+        if (discarded.isPresent()) {
+            markFirstSegmentAfter(discarded.getAsLong());
+            deleteSegmentsBelow(discarded.getAsLong());
         }
+
         for (String name : store.list(directory)) {
-            if (isLeftover(name) && !name.endsWith(FirstSegmentMark.SUFFIX)) {
+            if (isLeftover(name) && !isMark(name)) {
                 store.delete(directory + "/" + name);
             }
         }
+    }
+
+    /** Returns the offset at which the log was starting over, if that is not finished. */
+    OptionalLong unfinishedStartOver() throws IOException {
+        return offsets(START_OVER_SUFFIX).stream().mapToLong(offset -> offset).min();
+    }
+
+    /** Returns the base offset of the newest segment that is marked as deleted. */
+    OptionalLong lastDiscarded() throws IOException {
+        return offsets(LOG_SUFFIX + DISCARDED_SUFFIX).stream()
+                .mapToLong(offset -> offset)
+                .max();
+    }
+
+    /** Returns true if {@link #deleteLeftovers} has to deal with this file. */
+    static boolean isUnfinished(String name) {
+        return name.endsWith(SWAP_SUFFIX) || name.endsWith(START_OVER_SUFFIX) || (isLeftover(name) && !isMark(name));
+    }
+
+    /** These marks are named like leftovers, so that older versions delete them. */
+    private static boolean isMark(String name) {
+        return name.endsWith(FirstSegmentMark.SUFFIX) || name.endsWith(EpochMarkFiles.SUFFIX);
     }
 
     static boolean isLeftover(String name) {
@@ -138,11 +167,18 @@ record PartitionFiles(FileStore store, String directory) {
 
     /** Versions before 0.6.0 discard segments without a mark. */
     private void markFirstSegmentAfter(long discarded) throws IOException {
-        Optional<Long> first =
-                offsets(LOG_SUFFIX).stream().filter(base -> base > discarded).findFirst();
+        OptionalLong first = firstSegmentAfter(discarded);
         if (first.isPresent()) {
-            FirstSegmentMark.read(this).raiseTo(first.get());
+            FirstSegmentMark.read(this).raiseTo(first.getAsLong());
         }
+    }
+
+    /** Returns the base offset of the segment behind a discarded one. Its index tells it too, if its log file is lost. */
+    OptionalLong firstSegmentAfter(long discarded) throws IOException {
+        return Stream.concat(segmentPaths().keySet().stream(), offsets(INDEX_SUFFIX).stream())
+                .mapToLong(base -> base)
+                .filter(base -> base > discarded)
+                .min();
     }
 
     private void deleteSegmentsBelow(long offset) throws IOException {
@@ -267,6 +303,7 @@ record PartitionFiles(FileStore store, String directory) {
         Segment first = Segment.createFirst(this, offset);
         segments.clear();
         segments.add(first);
+        EpochMarkFiles.markEmpty(this, offset);
         writeTruncationPoint(0);
         store.syncDirectory(directory);
         String mark = path(offset, START_OVER_SUFFIX);
@@ -448,6 +485,12 @@ record PartitionFiles(FileStore store, String directory) {
         return lines.isPresent() && lines.get().size() == 1
                 ? OptionalLong.of(parseOffset(lines.get().getFirst()).orElse(0))
                 : OptionalLong.of(0);
+    }
+
+    /** Returns true if {@link #readTruncationPoint} has to assume the worst. */
+    boolean isTruncationPointDamaged() throws IOException {
+        String path = directory + "/" + TRUNCATION_POINT;
+        return store.exists(path) && CheckpointFile.read(store, path).isEmpty();
     }
 
     /**

@@ -91,12 +91,18 @@ public final class PartitionFlushRound {
         }
         if (work.epochs() != null) {
             directory.writeEpochs(work.epochs());
-        } else if (work.names() != work.namesBefore()
-                || hasMarked
-                || work.marks().ending() != null) {
+        } else if (hasNewNames()) {
             directory.store().syncDirectory(directory.directory());
         }
         hasRun = true;
+    }
+
+    private boolean hasNewNames() {
+        return work.names() != work.namesBefore() || hasMarked || work.marks().ending() != null;
+    }
+
+    boolean hasSyncedDirectory() {
+        return hasRun && (work.epochs() != null || hasNewNames());
     }
 
     /** Frees the page cache of what a follower has flushed. After {@link #run}; nothing has to wait for it. */

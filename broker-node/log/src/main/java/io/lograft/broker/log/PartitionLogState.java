@@ -52,8 +52,7 @@ final class PartitionLogState {
         this.damage = new DamagedRangeTracker(files, opened.damage());
         this.tail = new LogTailCache(config.tail());
         this.appendTimes = new AppendTimeTracker(files);
-        this.flushTracker =
-                new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened.writtenEpochs());
+        this.flushTracker = new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened);
         this.limiter = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
         segmentsChanged();
         publish();
@@ -103,7 +102,7 @@ final class PartitionLogState {
         if (!producers().hasTransactions()) {
             return producers().entriesBelow(offset);
         }
-        SegmentView segment = LeaderEpochReplay.viewOf(segments, offset);
+        SegmentView segment = SegmentList.viewOf(segments, offset);
         boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
         long end = isWithin ? segment.endBelow(offset) : Math.min(offset, active().nextOffset());
         long appendedMs = segments.stream()

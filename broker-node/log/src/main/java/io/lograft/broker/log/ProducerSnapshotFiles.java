@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -80,9 +82,17 @@ final class ProducerSnapshotFiles {
         return Optional.empty();
     }
 
-    /** Returns the summary in the newest snapshot, which a clean shutdown writes at the log end. */
-    Optional<SegmentSummary> lastSummary() throws IOException {
-        return offsets.isEmpty() ? Optional.empty() : summaryAt(offsets.last());
+    NavigableSet<Long> offsets() {
+        return new TreeSet<>(offsets);
+    }
+
+    /** Returns all intact summaries, by their offsets. */
+    NavigableMap<Long, SegmentSummary> summaries() throws IOException {
+        NavigableMap<Long, SegmentSummary> all = new TreeMap<>();
+        for (long offset : offsets) {
+            summaryAt(offset).ifPresent(summary -> all.put(offset, summary));
+        }
+        return all;
     }
 
     /** Deletes those above this offset; true if there were any. */

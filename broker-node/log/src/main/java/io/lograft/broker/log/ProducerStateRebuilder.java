@@ -91,7 +91,7 @@ final class ProducerStateRebuilder {
     List<AbortedTransaction> advanceTo(long end) throws IOException {
         List<AbortedTransaction> aborts = new ArrayList<>();
         try (ProducerStateLimiter limiter = new ProducerStateLimiter(name, budget, producers)) {
-            LeaderEpochReplay.forEachBatch(segments, offset, end, (walker, file) -> {
+            SegmentList.forEachBatch(segments, offset, end, (walker, file) -> {
                 if (walker.isAtDamage()) {
                     gaps.add(ProducerStateGap.pass(producers, walker.damage().range()));
                 } else if (walker.header().isControl()) {

@@ -122,14 +122,14 @@ final class ProducerStateRecovery {
     }
 
     private void add(AbortedTransaction aborted) {
-        LeaderEpochReplay.segmentOf(segments, aborted.markerOffset()).aborted(aborted);
+        SegmentList.segmentOf(segments, aborted.markerOffset()).aborted(aborted);
     }
 
     /** Deletes transaction indexes that a crash has left for removed segments or markers. */
     private void deleteStale() throws IOException {
         for (long base : files.offsets(PartitionFiles.ABORTS_SUFFIX)) {
             String path = files.path(base, PartitionFiles.ABORTS_SUFFIX);
-            Segment segment = LeaderEpochReplay.segmentOf(segments, base);
+            Segment segment = SegmentList.segmentOf(segments, base);
             if (segment.baseOffset() != base) {
                 files.store().delete(path);
             } else if (files.store().sizeBytes(path) != (long) segment.abortCount() * AbortIndex.ENTRY_BYTES) {

@@ -50,7 +50,7 @@ final class ProducerStateRepair {
 
     /** Replays the next batches. Returns true once the log has its new states. */
     boolean step(long highWatermark) throws IOException {
-        Segment segment = LeaderEpochReplay.segmentOf(contents.segments(), replay.offset());
+        Segment segment = SegmentList.segmentOf(contents.segments(), replay.offset());
         aborts.addAll(replay.advanceTo(endOfStep(segment)));
         // This keeps the list of ended transactions short.
         replay.producers().lastStableOffset(highWatermark);

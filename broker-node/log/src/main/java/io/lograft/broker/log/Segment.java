@@ -78,6 +78,22 @@ final class Segment {
         }
     }
 
+    /** Makes a segment over read-only files. Its indexes change only in memory, until another segment takes it over. */
+    static Segment draft(SegmentFiles files) throws IOException {
+        Segment draft = new Segment(files);
+        draft.indexes.beginDraft();
+        return draft;
+    }
+
+    /** Takes the state and the indexes from a draft of the same files. */
+    void takeOver(Segment draft) throws IOException {
+        sizeBytes = draft.sizeBytes;
+        nextOffset = draft.nextOffset;
+        firstAppendMs = draft.firstAppendMs;
+        damage = draft.damage;
+        indexes.takeOver(draft.indexes);
+    }
+
     long baseOffset() {
         return baseOffset;
     }
@@ -172,6 +188,26 @@ final class Segment {
         indexes.recordBatch(batch, sizeBytes, indexIntervalBytes);
         sizeBytes += batch.sizeBytes();
         nextOffset = batch.nextOffset();
+    }
+
+    /** Accounts for the batch or the damaged range at which a recovery's walk stands. */
+    void recordFound(SegmentWalker walker, int indexIntervalBytes, long nowMs) {
+        if (walker.isAtDamage()) {
+            recordDamage(walker.damage());
+            return;
+        }
+        if (isEmpty()) {
+            firstAppendMs = Math.min(nowMs, Math.max(0, walker.header().maxTimestampMs()));
+        }
+        recordBatch(walker.header(), indexIntervalBytes);
+    }
+
+    /** Overwrites the leader epoch of the batch at this position, durably. The checksum does not cover it. */
+    void rewriteEpoch(long position, int epoch) throws IOException {
+        log.write(
+                position + BatchHeader.LEADER_EPOCH_POSITION,
+                ByteBuffer.allocate(Integer.BYTES).putInt(0, epoch));
+        log.force();
     }
 
     /** Accounts for a damaged range at the end of the segment. */
@@ -298,6 +334,20 @@ final class Segment {
         indexes.rewind();
     }
 
+    /** Cuts the log file where a batch or a damaged range begins, or behind the last batch. */
+    void cutAt(Boundary end, int indexIntervalBytes, EpochHistory epochs) throws IOException {
+        if (end.offset() == nextOffset) {
+            truncateTrailingBytes();
+            return;
+        }
+        damage = damage.stream()
+                .filter(each -> each.range().startOffset() < end.offset())
+                .toList();
+        sizeBytes = Math.toIntExact(end.position());
+        nextOffset = end.offset();
+        truncateTo(end.offset(), indexIntervalBytes, epochs);
+    }
+
     /** Cuts the log file to the batches that lie wholly below the offset and makes both indexes fit, durably. */
     void truncateTo(long offset, int indexIntervalBytes, EpochHistory epochs) throws IOException {
         Boundary end = new Boundary(sizeBytes, nextOffset);
@@ -326,12 +376,7 @@ final class Segment {
      */
     private void rescanBelow(long offset, Boundary end, int indexIntervalBytes, EpochHistory epochs)
             throws IOException {
-        SegmentWalker walker = new SegmentWalker(
-                log,
-                new Boundary(0, baseOffset),
-                end,
-                indexes.offsets().copyFrom(0).batches(baseOffset),
-                epochs);
+        SegmentWalker walker = walkAll(end);
         long firstMs = firstAppendMs;
         reset();
         firstAppendMs = firstMs;
@@ -349,6 +394,16 @@ final class Segment {
             log.write(sizeBytes, placeholder.duplicate());
             recordDamage(SegmentDamage.ofPlaceholder(BatchHeader.read(placeholder, 0), sizeBytes));
         }
+    }
+
+    /** Returns a walker from the first batch up to this end. It stays usable when the indexes are reset. */
+    SegmentWalker walkAll(Boundary end) throws IOException {
+        return new SegmentWalker(
+                log,
+                new Boundary(0, baseOffset),
+                end,
+                indexes.offsets().copyFrom(0).batches(baseOffset),
+                EpochHistory.EMPTY);
     }
 
     /**

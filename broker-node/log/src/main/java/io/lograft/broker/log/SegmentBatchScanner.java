@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Iterates over the batches of a log segment, reading only their headers or also verifying their checksums. Anything
- * other than a batch that continues the log counts as damage. Each instance does one scan, on one thread.
+ * other than a batch that continues the log counts as damage. It does not judge leader epochs, which the log's
+ * history decides. Each instance does one scan, on one thread.
  */
 final class SegmentBatchScanner {
     private static final int WINDOW_BYTES = 64 << 10;
@@ -17,7 +18,6 @@ final class SegmentBatchScanner {
     private final LogFile file;
     private final BatchWalker<IOException> walker;
     private long expectedOffset;
-    private int lastEpoch = -1;
     private long position = -1;
     private BatchHeader header;
     private boolean isVerifying;
@@ -82,7 +82,7 @@ final class SegmentBatchScanner {
             return "the file ends within a batch header";
         }
         BatchHeader found = at.header();
-        String damage = StoredBatchChecks.damageOf(found, at.magic(), expectedOffset, lastEpoch);
+        String damage = StoredBatchChecks.damageOf(found, at.magic(), expectedOffset, Integer.MIN_VALUE);
         if (damage == null && found.sizeBytes() > at.bytesLeft()) {
             damage = "a batch of " + found.sizeBytes() + " bytes reaches beyond the end of the file";
         }
@@ -93,7 +93,6 @@ final class SegmentBatchScanner {
             header = found;
             position = at.position();
             expectedOffset = found.nextOffset();
-            lastEpoch = found.leaderEpoch();
         }
         return damage;
     }

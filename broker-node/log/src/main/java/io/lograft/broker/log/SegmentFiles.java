@@ -42,6 +42,11 @@ final class SegmentFiles implements ReleasableLogFile.Location {
         return open(directory, baseOffset, OpenMode.WRITE, "");
     }
 
+    /** Takes over the open log file, offset index and time index. */
+    static SegmentFiles of(PartitionFiles directory, long baseOffset, List<LogFile> opened) {
+        return new SegmentFiles(directory, baseOffset, "", opened);
+    }
+
     private static SegmentFiles open(PartitionFiles directory, long baseOffset, OpenMode mode, String aside)
             throws IOException {
         boolean isNew = mode == OpenMode.REPLACE;

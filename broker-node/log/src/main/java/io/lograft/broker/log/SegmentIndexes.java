@@ -164,6 +164,29 @@ final class SegmentIndexes {
         }
     }
 
+    // ---- drafts
+
+    /** Keeps all later changes in memory. */
+    void beginDraft() {
+        offsets.beginDraft();
+        times.beginDraft();
+    }
+
+    int pendingBytes() {
+        return offsets.pendingBytes() + times.pendingBytes();
+    }
+
+    /** Continues from a draft of the same files. */
+    void takeOver(SegmentIndexes draft) throws IOException {
+        offsets.takeOver(draft.offsets);
+        times.takeOver(draft.times);
+        maxTimestampMs = draft.maxTimestampMs;
+        maxTimestampOffset = draft.maxTimestampOffset;
+        indexedTimestampMs = draft.indexedTimestampMs;
+        unindexedBytes = draft.unindexedBytes;
+        spillIfRoom();
+    }
+
     // ---- cutting
 
     /** Keeps the entries below an offset. */
@@ -178,9 +201,7 @@ final class SegmentIndexes {
 
     /** Drops all entries, in memory and in the files. */
     void clear() throws IOException {
-        offsets.truncate(0);
-        times.truncate(0);
-        offsets.file().truncate(0);
-        times.file().truncate(0);
+        offsets.clear();
+        times.clear();
     }
 }

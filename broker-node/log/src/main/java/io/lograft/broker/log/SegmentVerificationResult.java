@@ -8,9 +8,16 @@ import java.util.List;
 
 /** The result of verifying a part of one segment file. {@link LogDamage#record} makes its damage known to the log. */
 public final class SegmentVerificationResult {
+    /** Bounds the memory. The next verification finds the rest. */
+    private static final int WRONG_EPOCHS_MAX = 1_000;
+
+    /** An intact batch whose header states another leader epoch than the log's history, and the epoch that it must have. */
+    public record WrongEpoch(String file, long position, long offset, int epoch) {}
+
     private final long truncations;
     private final SegmentView segment;
     private final List<SegmentDamage> damage = new ArrayList<>();
+    private final List<WrongEpoch> wrongEpochs = new ArrayList<>();
     private long nextOffset;
     private int sizeBytes;
     private boolean isKnownDamageGone;
@@ -32,6 +39,13 @@ public final class SegmentVerificationResult {
         }
         SegmentWalker walker = segment.walk(nextOffset, view.epochs());
         while (sizeBytes < bytesMax && nextOffset < view.logEndOffset() && walker.next()) {
+            if (walker.hasWrongEpoch() && wrongEpochs.size() < WRONG_EPOCHS_MAX) {
+                wrongEpochs.add(new WrongEpoch(
+                        segment.log().path(),
+                        walker.position(),
+                        walker.header().baseOffset(),
+                        walker.header().leaderEpoch()));
+            }
             if (walker.isAtDamage()) {
                 damage.add(walker.damage());
             } else if (walker.nextOffset() > nextOffset) {
@@ -55,6 +69,11 @@ public final class SegmentVerificationResult {
     /** Returns the size of the intact batches. */
     public int sizeBytes() {
         return sizeBytes;
+    }
+
+    /** Returns the batches whose leader epoch {@link LogDamage#record} rewrites. */
+    public List<WrongEpoch> wrongEpochs() {
+        return wrongEpochs;
     }
 
     public List<DamagedRange> ranges() {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Iterates over a segment file that may be damaged. Each step yields a verified batch or a damaged range, and together they
@@ -26,7 +25,6 @@ final class SegmentWalker {
 
     private SegmentBatchScanner scanner;
     private Boundary next;
-    private int lastEpoch = -1;
     /** Null while the walker is at a batch. */
     private SegmentDamage damage;
 
@@ -34,7 +32,7 @@ final class SegmentWalker {
      * Creates a walker that stands before the batch at {@code start}.
      *
      * @param end its offset is Long.MAX_VALUE if it is unknown. Damage at the end of the file then reaches up to there
-     * @param epochs the leader epochs that the batches must have; empty if they only must not fall
+     * @param epochs the leader epochs that the batches get, whatever their headers state; empty to take those
      */
     SegmentWalker(
             LogFile file, Boundary start, Boundary end, IntactBatchFinder.KnownBatches known, EpochHistory epochs) {
@@ -55,7 +53,6 @@ final class SegmentWalker {
                 : Objects.requireNonNullElse(scanner.damage(), "the file ends before offset " + end.offset());
         if (fault == null) {
             damage = DamagePlaceholder.is(header()) ? SegmentDamage.ofPlaceholder(header(), next.position()) : null;
-            lastEpoch = header().leaderEpoch();
             next = new Boundary(scanner.nextPosition(), scanner.nextOffset());
         } else {
             Boundary intact = finder.after(next);
@@ -63,7 +60,7 @@ final class SegmentWalker {
                     new DamagedRange(next.offset(), intact.offset()),
                     next.position(),
                     intact.position(),
-                    OptionalInt.empty(),
+                    false,
                     file.failure().map(DiskFault::describe).orElse(fault));
             continueAt(intact);
         }
@@ -87,29 +84,17 @@ final class SegmentWalker {
         if (!DamagePlaceholder.is(batch) && !scanner.hasValidChecksum()) {
             return "the checksum does not match";
         }
-        if (batch.nextOffset() > end.offset()) {
-            return "the next segment begins at offset " + end.offset();
-        }
-        return hasPlausibleEpoch(batch) ? null : "the batch cannot have leader epoch " + batch.leaderEpoch();
+        return batch.nextOffset() > end.offset() ? "the next segment begins at offset " + end.offset() : null;
     }
 
-    /** Checks the leader epoch, which the checksum does not cover, against the history or else the neighboring batches. */
-    private boolean hasPlausibleEpoch(BatchHeader batch) throws IOException {
-        int known = epochs.epochAt(batch.lastOffset());
-        if (known >= 0) {
-            return batch.leaderEpoch() == known;
-        }
-        if (batch.leaderEpoch() <= lastEpoch) {
-            return batch.leaderEpoch() == lastEpoch;
-        }
-        // If the epoch falls back, the batch after the next one tells which of the two is wrong.
-        SegmentBatchScanner ahead = file.scanner(scanner.nextPosition(), end.position(), batch.nextOffset());
-        if (!ahead.nextHeader()
-                || ahead.header().leaderEpoch() >= batch.leaderEpoch()
-                || ahead.header().leaderEpoch() < lastEpoch) {
-            return true;
-        }
-        return ahead.nextHeader() && ahead.header().leaderEpoch() >= batch.leaderEpoch();
+    /** Returns true at an intact batch or a placeholder, which have a {@link #header}. */
+    boolean isAtBatch() {
+        return damage == null || damage.isPlaceholder();
+    }
+
+    /** Returns true if the file states another leader epoch for the current batch than the history. */
+    boolean hasWrongEpoch() {
+        return isAtBatch() && header().leaderEpoch() != scanner.header().leaderEpoch();
     }
 
     boolean isAtDamage() {
@@ -131,14 +116,27 @@ final class SegmentWalker {
         return file.failure();
     }
 
+    /** Returns the header of the current batch, with the leader epoch that the history has for it. */
     BatchHeader header() {
-        return scanner.header();
+        BatchHeader stored = scanner.header();
+        int epoch = epochs.epochAt(stored.lastOffset());
+        return epoch < 0 || epoch == stored.leaderEpoch() ? stored : stored.assigned(stored.baseOffset(), epoch);
     }
 
-    /** Returns the bytes of the current batch, which are valid until the next step. */
+    /** Returns where the current batch begins. */
+    long position() {
+        return scanner.position();
+    }
+
+    /** Returns the bytes of the current batch, with the epoch of its {@link #header}. They are valid until the next step. */
     ByteBuffer bytes() throws IOException {
         scanner.requireChecksum();
-        return scanner.bytes();
+        ByteBuffer stored = scanner.bytes();
+        if (!hasWrongEpoch()) {
+            return stored;
+        }
+        ByteBuffer copy = ByteBuffer.allocate(stored.remaining()).put(stored).flip();
+        return copy.putInt(BatchHeader.LEADER_EPOCH_POSITION, header().leaderEpoch());
     }
 
     /** Returns the offset after the current batch or damaged range. */

@@ -158,7 +158,7 @@ final class CompactionCrashTest {
         LogHarness harness = new LogHarness(store, CONFIG);
         harness.open(life.nowMs);
         assertThat(store.list(directory))
-                .filteredOn(name -> !name.endsWith(FirstSegmentMark.SUFFIX))
+                .filteredOn(name -> !name.endsWith(FirstSegmentMark.SUFFIX) && !name.endsWith(EpochMarkFiles.SUFFIX))
                 .noneMatch(name -> name.matches(".*(cleaned|swap|replaced|deleted|tmp)"));
         long end = harness.log.logEndOffset();
         if (life.isStartingOver && end < life.flushed) {

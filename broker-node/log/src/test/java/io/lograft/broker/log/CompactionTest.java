@@ -127,7 +127,7 @@ final class CompactionTest {
         }
         assertThat(files.offsets(PartitionFiles.LOG_SUFFIX)).containsExactly(0L, 40L);
         assertThat(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)).containsExactly(40L);
-        assertThat(store.list(files.directory())).hasSizeLessThan(13);
+        assertThat(store.list(files.directory())).hasSizeLessThan(15);
     }
 
     @Test

@@ -65,12 +65,12 @@ final class DamageTest {
     @Tag("slow")
     void whatFollowsFromDamageIsAllThereOrTold(Stop stop) throws IOException {
         write(stop);
-        check(original.copy(), "no damage at all", false);
+        check(original.copy(), "no damage at all");
         assertThat(lost + refused + found).isZero();
         for (String path : files("")) {
             damage(path, stop);
         }
-        assertThat(lost > 0).as("replicas reported lost").isEqualTo(stop == Stop.KILLED);
+        assertThat(lost).as("replicas reported lost").isZero();
         assertThat(found).as("damage found by readers").isGreaterThan(stop == Stop.ORDERLY ? 100 : 0);
     }
 
@@ -150,44 +150,26 @@ final class DamageTest {
                 int bit = (position + i) % 8;
                 FaultyFileStore store = original.copy();
                 store.flipBit(path, position, bit);
-                check(store, path + ": bit " + bit + " of byte " + position, isFree(path, position));
+                check(store, path + ": bit " + bit + " of byte " + position);
             }
             FaultyFileStore cut = original.copy();
             cut.cut(path, position);
-            check(cut, path + ": cut to " + position, false);
+            check(cut, path + ": cut to " + position);
         }
         boolean looksDeleted = stop == Stop.KILLED && path.endsWith("/00000000000000000000.log");
         if (!looksDeleted) {
             FaultyFileStore missing = original.copy();
             missing.delete(path);
-            check(missing, path + ": missing", false);
+            check(missing, path + ": missing");
         }
         if (older.exists(path) && !path.equals(InventoryFile.NAME)) {
             FaultyFileStore old = original.copy();
             AtomicFileIo.replace(old, path, AtomicFileIo.read(older, path));
-            check(old, path + ": as it was before", false);
+            check(old, path + ": as it was before");
         }
     }
 
-    /** No checksum covers the leader epoch in a batch, and above the recovery point nothing tells what it was. */
-    private boolean isFree(String path, int position) {
-        if (!path.endsWith(".log")) {
-            return false;
-        }
-        long base = Long.parseLong(path.substring(DIRECTORY.length() + 1, path.length() - ".log".length()));
-        int at = 0;
-        for (BatchHeader header : headers) {
-            if (header.baseOffset() >= base) {
-                if (position < at + header.sizeBytes()) {
-                    return Batches.isEpochByte(position - at);
-                }
-                at += header.sizeBytes();
-            }
-        }
-        return false;
-    }
-
-    private void check(FaultyFileStore store, String what, boolean isEpoch) {
+    private void check(FaultyFileStore store, String what) {
         LogHarness harness = new LogHarness(store, CONFIG);
         try {
             harness.open(5000);
@@ -204,7 +186,7 @@ final class DamageTest {
             fail(what, wrong);
         }
         try {
-            compare(harness, what, isEpoch);
+            compare(harness, what);
             harness.abandon();
         } catch (IOException | RuntimeException wrong) {
             fail(what, wrong);
@@ -212,38 +194,31 @@ final class DamageTest {
         assertThat(store.openFiles()).as(what).isEmpty();
     }
 
-    private void compare(LogHarness harness, String what, boolean isEpoch) throws IOException {
+    private void compare(LogHarness harness, String what) throws IOException {
         long end = harness.log.logEndOffset();
         assertThat(end).as(what).isGreaterThanOrEqualTo(highWatermark);
         assertThat(harness.log.logStartOffset()).as(what).isEqualTo(logStart);
         int damaged = 0;
         for (int i = 0; i < headers.size() && headers.get(i).nextOffset() <= end; i++) {
-            damaged += headers.get(i).lastOffset() >= logStart && !canBeRead(harness, i, what, isEpoch) ? 1 : 0;
+            damaged += headers.get(i).lastOffset() >= logStart && !canBeRead(harness, i, what) ? 1 : 0;
         }
         compareTimes(harness, what, end);
-        if (!isEpoch) {
-            assertThat(harness.log.epochs())
-                    .as(what)
-                    .isEqualTo(
-                            epochs.stream().filter(e -> e.startOffset() < end).toList());
-        }
+        assertThat(harness.log.epochs())
+                .as(what)
+                .isEqualTo(epochs.stream().filter(e -> e.startOffset() < end).toList());
         if (damaged == 0) {
             compareProducer(harness, what, end);
         }
         found += damaged > 0 ? 1 : 0;
     }
 
-    private boolean canBeRead(LogHarness harness, int i, String what, boolean isEpoch) throws IOException {
+    private boolean canBeRead(LogHarness harness, int i, String what) throws IOException {
         BatchHeader header = headers.get(i);
         try {
             long from = Math.max(header.baseOffset(), logStart);
             LogReadResult.Batches read = (LogReadResult.Batches) harness.log.read(from, 1, Long.MAX_VALUE);
             byte[] bytes = Batches.bytes(read.slices().getFirst());
-            byte[] expected = contents.get(i).clone();
-            if (isEpoch) {
-                System.arraycopy(
-                        bytes, BatchHeader.LEADER_EPOCH_POSITION, expected, BatchHeader.LEADER_EPOCH_POSITION, 4);
-            }
+            byte[] expected = contents.get(i);
             if (!Arrays.equals(bytes, expected)) {
                 fail("%s: another batch at offset %d", what, header.baseOffset());
             }

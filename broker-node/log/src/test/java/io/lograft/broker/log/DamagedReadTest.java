@@ -41,12 +41,9 @@ class DamagedReadTest {
         int batchAt = 0;
         for (BatchHeader batch : batches) {
             for (int i = 0; i < batch.sizeBytes(); i++) {
-                // The format's checksum does not cover the leader epoch.
-                if (!Batches.isEpochByte(i)) {
-                    store.flipBit(SEGMENT, batchAt + i, i % 8);
-                    lookAround(batch, batchAt, i);
-                    store.flipBit(SEGMENT, batchAt + i, i % 8);
-                }
+                store.flipBit(SEGMENT, batchAt + i, i % 8);
+                lookAround(batch, batchAt, i);
+                store.flipBit(SEGMENT, batchAt + i, i % 8);
             }
             batchAt += batch.sizeBytes();
         }

@@ -40,7 +40,7 @@ final class JournalCrashTest {
     void aPlantedMistakeIsFound(JournalMistake mistake) throws IOException {
         assertThat(firstFailure(Fault.POWER_CUT, Loss.ALL, mistake::plantIn))
                 .hasValueSatisfying(failure -> assertThat(failure)
-                        .containsAnyOf("has all that was flushed", "has only what was written", "is damaged"));
+                        .containsAnyOf("has all that was flushed", "has only what was written", "damaged"));
     }
 
     /** Lets each operation fail in turn, and describes the first recovery that goes wrong. */

@@ -58,7 +58,10 @@ final class KeptLogReaderTest {
 
         for (int at = 2 * batchBytes; at < 3 * batchBytes; at++) {
             store.flipBit(FIRST, at, 2);
-            assertThat(missingOffsets()).as("byte %d", at).containsExactly(2L);
+            // The log that takes a batch judges its leader epoch.
+            assertThat(missingOffsets())
+                    .as("byte %d", at)
+                    .isEqualTo(Batches.isEpochByte(at - 2 * batchBytes) ? List.of() : List.of(2L));
             store.flipBit(FIRST, at, 2);
         }
 

@@ -37,6 +37,22 @@ final class LogArchitectureTest {
                     "java.time");
 
     @ArchTest
+    static final ArchRule A_LOG_KNOWS_NOTHING_OF_ITS_RECOVERY = noClasses()
+            .that()
+            .resideInAPackage("io.lograft.broker.log")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.lograft.broker.log.recovery");
+
+    @ArchTest
+    static final ArchRule A_RECOVERY_IS_PLANNED_PURELY = noClasses()
+            .that()
+            .haveNameMatching(".*\\.recovery\\.(\\w+Planner|MissingSegmentFinder|RecoveryBounds|LogSurvey)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.log\\.(io\\..*|journal\\..*|LogLoader)|org\\.slf4j\\..*");
+
+    @ArchTest
     static final ArchRule THE_PORT_USES_NOTHING_OF_OURS = classes()
             .that()
             .resideInAPackage("io.lograft.broker.log.io")

@@ -160,13 +160,27 @@ final class LogDamageTest {
         }
     }
 
-    @Test
-    void aWrongLeaderEpochIsRepaired() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void aWrongLeaderEpochIsRewrittenWithoutAnotherCopy(Moment moment) throws IOException {
         for (long offset : LongStream.range(0, END).toArray()) {
-            damage(Moment.RUNNING, () -> flip(offset, 15));
-            assertThat(harness.log.damage().ranges()).containsExactly(new DamagedRange(offset, offset + 1));
-            assertRepairs("offset " + offset);
+            damage(moment, () -> flip(offset, offset % 2 == 0 ? 15 : 12));
+
+            assertThat(harness.log.damage().known().isEmpty()).isTrue();
+            killAndOpen();
+            assertThat(committed(harness.log)).isEqualTo(committed(peer));
+            assertThat(harness.log.epochs()).isEqualTo(peer.epochs());
         }
+    }
+
+    @Test
+    void aWrongLeaderEpochReachesNoReaderAndNoOtherCopy() throws IOException {
+        damage(Moment.RUNNING, () -> {});
+        flip(5, 15);
+
+        assertThatThrownBy(() -> harness.log.read(5, 1, END)).isInstanceOf(CorruptLogException.class);
+        assertThat(harness.log.damage().readIntact(4, 400))
+                .isEqualTo(peer.damage().readIntact(4, 400));
     }
 
     @Test

@@ -100,13 +100,7 @@ final class RecoveryTest {
         for (int position = 0; position < size; position++) {
             FaultyFileStore store = original.copy();
             store.flipBit(lastSegment, position, position % 8);
-            int batchAt = bytesBeforeBatchAt(position) - bytesBeforeBatchAt(0);
-            if (Batches.isEpochByte(position - batchAt)) {
-                // The format's checksum does not cover the leader epoch; only that recovery ends is certain.
-                recover(store).abandon();
-            } else {
-                checkContent(recover(store), bytesBeforeBatchAt(position));
-            }
+            checkContent(recover(store), bytesBeforeBatchAt(position));
         }
     }
 
@@ -120,10 +114,12 @@ final class RecoveryTest {
             checkpoint(store, 0, highWatermark);
             store.flipBit(lastSegment, position, position % 8);
             int batchAt = bytesBeforeBatchAt(position) - bytesBeforeBatchAt(0);
-            if (batchAt + headers.getLast().sizeBytes() == size && !Batches.isEpochByte(position - batchAt)) {
+            if (batchAt + headers.getLast().sizeBytes() == size) {
                 // Above the recovery point, only the last batch itself tells the last leader epoch.
                 assertThatThrownBy(() -> recover(store)).isInstanceOf(CorruptLogException.class);
-            } else if (!Batches.isEpochByte(position - batchAt)) {
+            } else if (Batches.isEpochByte(position - batchAt)) {
+                checkContent(recover(store), content.length);
+            } else {
                 PartitionLog log = recover(store).log;
                 assertThat(log.logEndOffset()).isEqualTo(highWatermark);
                 assertThat(log.damage().ranges()).hasSize(1);

@@ -60,11 +60,6 @@ public final class LostReplicaFinder {
         public static LogState of(PartitionLog log) {
             return new LogState(log.flushMode(), log.lastEpoch(), log.logEndOffset());
         }
-
-        /** Returns true if no leader can have written the last batch. No checksum covers the epoch of a batch. */
-        public boolean hasDamagedEpoch(int leaderEpoch) {
-            return lastEpoch > leaderEpoch;
-        }
     }
 
     /** A usable log directory and its logs. A log that is both recovered and damaged has been repaired. */
@@ -212,10 +207,6 @@ public final class LostReplicaFinder {
             return isDamaged || isForgotten
                     ? Optional.of(whole)
                     : Optional.of(doubtful(id, hadTail, -1, 0)).filter(empty -> comparesLogs);
-        }
-        if (log.hasDamagedEpoch(partition.leaderEpoch())) {
-            // It must not rank first in an unclean election.
-            return Optional.of(whole);
         }
         StartupState found = candidates.get(0).found();
         boolean isOldCopy = isStaleDirectory(image, self, candidates.get(0).id(), found) && !found.isNew();

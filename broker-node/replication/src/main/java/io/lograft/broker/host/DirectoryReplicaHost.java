@@ -1,6 +1,5 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -9,7 +8,6 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.concurrent.TimeSlicedIteration;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
-import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
@@ -261,7 +259,6 @@ public final class DirectoryReplicaHost {
 
     private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
-            requirePossibleEpoch(spec, log);
             // A log with records runs even if it cannot be listed, so that retention can free a full disk.
             if (log.logEndOffset() == 0) {
                 directory.requireListed(spec.name());
@@ -283,19 +280,6 @@ public final class DirectoryReplicaHost {
         } catch (IOException failed) {
             recovered.put(spec.name(), log);
             opened.completeExceptionally(failed);
-        }
-    }
-
-    /** Refuses a log whose last batch has a damaged leader epoch, since no later leader could append to it. */
-    private static void requirePossibleEpoch(DesiredReplicaState spec, PartitionLog log) throws CorruptLogException {
-        int leaderEpoch = spec.configuration().leaderEpoch();
-        if (LostReplicaFinder.LogState.of(log).hasDamagedEpoch(leaderEpoch)) {
-            throw new CorruptLogException(
-                    spec.name().toString(),
-                    0,
-                    log.logEndOffset() - 1,
-                    "the last batch has leader epoch " + log.lastEpoch() + ", but the partition is in epoch "
-                            + leaderEpoch);
         }
     }
 

@@ -144,6 +144,7 @@ public final class LogDirectoryScrubber {
                     replica.log().damage().verify(point.offset(), VerifyReplicaHandler.STEP_BYTES);
             verifiedBytes.addAndGet(run.sizeBytes());
             run.ranges().forEach(range -> repairer.suspect(replica, range.startOffset()));
+            run.wrongEpochs().forEach(wrong -> repairer.suspect(replica, wrong.offset()));
             if (run.endsSegmentWithUnusableFile()) {
                 repairer.suspect(replica, run.nextOffset() - 1);
             }

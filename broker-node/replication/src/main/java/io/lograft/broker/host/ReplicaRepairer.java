@@ -196,18 +196,28 @@ final class ReplicaRepairer {
     private void inspect(long offset, int bytesMax) throws IOException {
         SegmentVerificationResult result = damage.verify(offset, bytesMax);
         boolean needsRebuild = result.needsRebuild(replica.log().logStartOffset());
-        withLog(
-                (log, highWatermark) -> {
-                    damage.record(result);
-                    return result;
-                },
-                recorded -> {
-                    if (needsRebuild) {
-                        withRebuild(offset, this::rebuildWithoutSource);
-                    } else {
-                        stepEnded.run();
-                    }
-                });
+        withLog((log, highWatermark) -> damage.record(result), isRecorded -> {
+            if (isRecorded) {
+                result.wrongEpochs().forEach(this::logRewrite);
+            }
+            if (needsRebuild) {
+                withRebuild(offset, this::rebuildWithoutSource);
+            } else {
+                stepEnded.run();
+            }
+        });
+    }
+
+    private void logRewrite(SegmentVerificationResult.WrongEpoch wrong) {
+        context.findings().incrementAndGet();
+        context.patches().incrementAndGet();
+        LOG.warn(
+                "{}: the batch at offset {} had a damaged leader epoch, and has epoch {} again, at position {} of {}",
+                replica.name(),
+                wrong.offset(),
+                wrong.epoch(),
+                wrong.position(),
+                wrong.file());
     }
 
     /** A failure here must not keep the search from this segment, because a source may have what cannot be read. */

@@ -7,6 +7,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.log.LogFolder;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.RecoveryPoint;
@@ -281,7 +282,7 @@ final class HostedReplicasTest {
     }
 
     @Test
-    void aLogWithALeaderEpochThatHasNotBegunIsLostAndDoesNotRun() throws IOException {
+    void aLogWithALeaderEpochThatHasNotBegunGetsItsEpochBackAndRuns() throws IOException {
         placeInMetadata(List.of(1, 2), List.of(1, 2));
         broker.checkpoint();
         broker.stop();
@@ -292,9 +293,10 @@ final class HostedReplicasTest {
         files.syncDirectory("orders-0");
         files.syncDirectory("");
 
-        assertThat(lossesOfAStart()).containsExactly(new LostReplica(OLD.id(), LostReplica.Cause.DISK, -1, 0));
+        assertThat(lossesOfAStart()).noneMatch(lost -> lost.cause() == LostReplica.Cause.DISK);
         broker.configure(OLD);
-        assertThat(broker.registry.find(OLD.id())).isEmpty();
+        assertThat(broker.running(OLD).log().logEndOffset()).isEqualTo(2);
+        assertThat(broker.running(OLD).log().read(1, 1, 2)).isInstanceOf(LogReadResult.Batches.class);
     }
 
     private void moveFolderTo(String name) throws IOException {

@@ -58,6 +58,11 @@ public final class NioFileStore implements FileStore {
         this.openFiles = openFiles;
     }
 
+    /** Returns the store for a root that exists. */
+    public static NioFileStore at(String root) {
+        return new NioFileStore(Path.of(root));
+    }
+
     /** Makes the root, with its parents, where it is missing. */
     public static NioFileStore createAt(String root) throws IOException {
         Path path = Path.of(root);

@@ -74,6 +74,17 @@ public final class DirectoryJournals {
         }
     }
 
+    /** Returns the entries of a mark in the order of writing, by the position of their batches in the journal. */
+    public Map<Long, JournalEntry> entriesOf(JournaledSegmentMark mark) throws IOException {
+        JournalIndex index = indexOf(mark.journal());
+        if (!index.hasEntries(mark)) {
+            return Map.of();
+        }
+        try (LogFile file = store.open(mark.journal().fileName(), FileStore.OpenMode.READ)) {
+            return index.entriesOf(mark, file::read);
+        }
+    }
+
     /** Returns a journal's index. It is empty for this process's journal, whose segments have lost nothing. */
     private synchronized JournalIndex indexOf(JournalId id) throws IOException {
         if (current != null && current.id().equals(id)) {

@@ -97,9 +97,25 @@ public final class JournalIndex {
     /** Reads the entries of a mark that {@link #hasEntries}, in the order of writing. */
     void forEach(JournaledSegmentMark mark, JournalContents.Source file, Reader reader) throws IOException {
         for (int position : positions.get(mark.number())) {
-            JournalEntry entry = JournalEntry.read(JournalContents.bytes(file, position, JournalEntry.HEADER_BYTES));
+            JournalEntry entry = entryAt(mark, file, position);
             reader.accept(
                     entry, JournalContents.bytes(file, (long) position + JournalEntry.HEADER_BYTES, entry.sizeBytes()));
         }
+    }
+
+    /** Reads an entry again. Beside a running broker, other entries may have overwritten it. */
+    private static JournalEntry entryAt(JournaledSegmentMark mark, JournalContents.Source file, int position)
+            throws IOException {
+        ByteBuffer header = JournalContents.bytes(file, position, JournalEntry.HEADER_BYTES);
+        JournalEntry entry = header.remaining() == JournalEntry.HEADER_BYTES ? JournalEntry.read(header) : null;
+        if (entry == null
+                || entry.mark() != mark.number()
+                || entry.position() < 0
+                || entry.sizeBytes() < 0
+                || entry.sizeBytes() > JournalBlock.SIZE_BYTES_MAX) {
+            throw new IOException(
+                    mark.journal().fileName() + " has changed at position " + position + " while it was read");
+        }
+        return entry;
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.journal;
 
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
@@ -15,13 +16,16 @@ import java.util.Optional;
  * half holds. Several threads may share the work.
  */
 public final class JournalSpaceReclaimTask {
+    /** A segment with batches in the journal. If {@code includesFolder}, the names in its folder need an fsync too. */
+    record Unforced(LogFile segment, boolean includesFolder) {}
+
     private final FileStore store;
-    private final Deque<LogFile> waiting;
+    private final Deque<Unforced> waiting;
     private int unforcedCount;
     /** Null unless a segment could not be forced. */
     private IOException failure;
 
-    JournalSpaceReclaimTask(FileStore store, Collection<LogFile> segments) {
+    JournalSpaceReclaimTask(FileStore store, Collection<Unforced> segments) {
         this.store = store;
         this.waiting = new ArrayDeque<>(segments);
         this.unforcedCount = segments.size();
@@ -29,12 +33,15 @@ public final class JournalSpaceReclaimTask {
 
     /** Forces one segment. False if none is left, or one has failed. */
     public boolean forceNext() {
-        LogFile segment = next();
-        if (segment == null) {
+        Unforced next = next();
+        if (next == null) {
             return false;
         }
         try {
-            force(segment);
+            force(next.segment());
+            if (next.includesFolder()) {
+                syncFolder(AtomicFileIo.parent(next.segment().path()));
+            }
             forced();
             return true;
         } catch (IOException failed) {
@@ -64,7 +71,17 @@ public final class JournalSpaceReclaimTask {
         }
     }
 
-    private synchronized LogFile next() {
+    private void syncFolder(String folder) throws IOException {
+        try {
+            store.syncDirectory(folder);
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) != DiskFault.FILE || store.exists(folder)) {
+                throw failed;
+            }
+        }
+    }
+
+    private synchronized Unforced next() {
         return failure == null ? waiting.poll() : null;
     }
 

@@ -13,6 +13,7 @@ public final class JournalWrite {
     private final JournalEntry entry;
     private final LogFile segment;
     private final List<ByteBuffer> batches;
+    private boolean hasNewFileName;
     private boolean isDurable;
 
     /** Creates a write whose batches are read back from the segment. */
@@ -35,8 +36,14 @@ public final class JournalWrite {
         return entry;
     }
 
-    LogFile segment() {
-        return segment;
+    /** Records that the batches rely on a new file in their segment's folder, once the journal has dropped them. */
+    public JournalWrite withNewFileName() {
+        hasNewFileName = true;
+        return this;
+    }
+
+    JournalSpaceReclaimTask.Unforced unforced() {
+        return new JournalSpaceReclaimTask.Unforced(segment, hasNewFileName);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.lograft.broker.log.journal;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -41,8 +40,8 @@ public final class WriteAheadJournal {
 
     private ByteBuffer buffer;
     private JournalBlockSummary lastBlock = JournalBlockSummary.EMPTY;
-    private Set<LogFile> segmentsOfThisHalf = new LinkedHashSet<>();
-    private Set<LogFile> segmentsOfOtherHalf = new LinkedHashSet<>();
+    private Set<JournalSpaceReclaimTask.Unforced> segmentsOfThisHalf = new LinkedHashSet<>();
+    private Set<JournalSpaceReclaimTask.Unforced> segmentsOfOtherHalf = new LinkedHashSet<>();
     private boolean isReleasing;
     private int turnsSinceEntries = TURNS_TO_ERASE;
     private boolean hasTurnedLately;
@@ -119,7 +118,7 @@ public final class WriteAheadJournal {
         for (JournalWrite write : writes) {
             if (write.copyTo(buffer)) {
                 copied.add(write);
-                segmentsOfThisHalf.add(write.segment());
+                segmentsOfThisHalf.add(write.unforced());
             }
         }
         turnsSinceEntries = 0;
