@@ -66,6 +66,21 @@ class RepairSourceScenarioTest {
     }
 
     @Test
+    void aLeaderEpochNeedsNoOtherCopy() {
+        tell(SimWorkload.PLAIN, () -> {
+            pass(5_000);
+            intact = AtomicFileIo.read(files(1), FIRST);
+            for (int broker = 1; broker <= 3; broker++) {
+                files(broker).flipBit(FIRST, BatchHeader.LEADER_EPOCH_POSITION + 3, broker);
+            }
+
+            pass(5_000);
+
+            assertRepaired(1, 2, 3);
+        });
+    }
+
+    @Test
     void anArchiveWithAnotherEpochDoesNotHideTheNextOne() {
         tell(SimWorkload.PLAIN, () -> {
             pass(5_000);
