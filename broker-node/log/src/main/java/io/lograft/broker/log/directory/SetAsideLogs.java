@@ -99,9 +99,10 @@ public final class SetAsideLogs {
     /** Lists the folders again, because running replicas add such logs, and operators delete them. */
     private List<InventoryEntry> list() throws IOException {
         List<LogFolder> folders = LogFolder.list(store, LogFolder.State::isSetAside);
+        Set<LogFolder> existing = Set.copyOf(folders);
         for (LogFolder.State state : LogFolder.State.values()) {
             for (InventoryEntry log : state.isSetAside() ? inventory.entries(state) : List.<InventoryEntry>of()) {
-                if (!folders.contains(log.folder())) {
+                if (!existing.contains(log.folder())) {
                     inventory.remove(log.folder());
                 }
             }
