@@ -117,7 +117,12 @@ class RollingUpgradeTest {
                 brokers.withKafka();
                 replaceAll(brokers::useTodays);
                 kafkasClientWritesToEachLeader();
+                assertThat(brokers.ids()).noneMatch(this::hasInventory);
                 operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
+                Eventually.holds(
+                        WAIT,
+                        "the log directories are converted",
+                        () -> brokers.ids().stream().allMatch(this::hasInventory));
                 load.finish(WAIT);
                 named.finish(WAIT);
                 load.audit(cluster);
@@ -140,6 +145,10 @@ class RollingUpgradeTest {
                 operator.sees("storage verify", "intact objects? with [1-9]");
             }
         }
+    }
+
+    private boolean hasInventory(int id) {
+        return Files.exists(brokers.logDirectory(id).resolve("log-inventory"));
     }
 
     /** Asks the only upgraded broker to raise it. Until a new metadata version follows the release, there is nothing to refuse. */
