@@ -83,7 +83,11 @@ final class InventoryCrashTest {
                 try {
                     step();
                 } catch (IOException crash) {
-                    disk.crash(disk.isPowerless() ? Loss.values()[random.nextInt(3)] : Loss.NONE, random.nextLong());
+                    disk.crash(
+                            disk.isPowerless()
+                                    ? List.of(Loss.ALL, Loss.SOME, Loss.NONE).get(random.nextInt(3))
+                                    : Loss.NONE,
+                            random.nextLong());
                     disk.clearFault();
                     return;
                 }
