@@ -30,7 +30,7 @@ final class FaultSeries {
         brokers.start(directory);
         ReplicaFiles files;
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            TestTopic.create(cluster);
+            TestTopic.createWithDefaultFlushMode(cluster);
             Faults.awaitHealth(cluster, HEALING_MAX);
             Faults faults = new Faults(brokers, cluster, new Random(seed));
             try (RecordLoad load = RecordLoad.start(cluster, TestTopic.NAME, LoadShape.DEFAULT);
