@@ -83,7 +83,7 @@ found  election-one-tail-suffices         -DM_ONE_TAIL_SUFFICES -DQUORUM -DSHORT
 found  election-never-unclean             -DM_NEVER_UNCLEAN -DOS -DRECORDS=1
 found  election-lost-replica-counts       -DM_LOST_REPLICA_COUNTS -DLOSS -DWAIT -DRECORDS=1
 found  election-wait-never-ends           -DM_WAIT_NEVER_ENDS -DWAIT -DRECORDS=1
-found  election-winner-appends            -DM_WINNER_APPENDS -DSHORT_LOG -DWAIT -DRECORDS=2
+found  election-report-grows              -DM_REPORT_GROWS -DSHORT_LOG -DWAIT -DRECORDS=2
 found  election-any-proposal-ends-doubt   -DM_ANY_PROPOSAL_ENDS_DOUBT -DSHORT_LOG -DWAIT -DRECORDS=1
 found  election-fenced-member-follows     -DM_FENCED_MEMBER_FOLLOWS -DSHORT_LOG -DWAIT -DRECORDS=1
 found  election-joins-winner-unconfirmed  -DM_JOINS_WINNER_UNCONFIRMED -DQUORUM -DSHORT_LOG -DWAIT -DRECORDS=1

@@ -89,7 +89,7 @@ byte isr = 7;
 byte eligible = 0;
 byte doubtful = 0;          /* the members with a report; a winner is in the ISR too, until it is confirmed */
 byte tails = 0;             /* the doubtful replicas that may have lost an unflushed tail */
-byte report[BROKERS] = 0;   /* the rank that a doubtful replica's log had at its restart */
+byte report[BROKERS] = 0;   /* the least rank that a doubtful replica's log had at a restart */
 byte gapAfter = 0;          /* no member's log ends with an epoch strictly between these two [EpochGap] */
 byte gapBefore = 0;
 byte target = 0;            /* of the reassignment in progress */
@@ -352,8 +352,10 @@ inline takeReport(b, hasTail) {
     :: else ->
 #ifdef M_FIRST_REPORT_KEPT
         report[b] = (HAS(doubtful, b) -> report[b] : RANK(log[b]));
-#else
+#elif defined(M_REPORT_GROWS)
         report[b] = RANK(log[b]);
+#else
+        report[b] = (HAS(doubtful, b) -> LESSER(report[b], RANK(log[b])) : RANK(log[b]));
 #endif
         remove(BIT(b));
         doubtful = doubtful | BIT(b);
@@ -495,12 +497,6 @@ inline flush(set, end) {
     skip
 }
 
-#ifdef M_WINNER_APPENDS
-#define MAY_APPEND (appended < RECORDS)
-#else
-#define MAY_APPEND (appended < RECORDS && !HAS_WINNER)
-#endif
-
 /* An old copy that ends in an epoch between the last committed record's and this one must not win an election. */
 #define IS_GAP_RECORDED (gapBefore == epoch && gapAfter == PREVIOUS_EPOCH)
 #if defined(M_COMMITS_WITHOUT_GAP)
@@ -640,7 +636,7 @@ endless:
     :: atomic {
         if
         :: d_step {
-            leader == _pid && MAY_APPEND ->
+            leader == _pid && appended < RECORDS ->
             appended++;
             isEpochUsed = 1;
             log[_pid] = log[_pid] | (epoch << (3 * END(log[_pid])));

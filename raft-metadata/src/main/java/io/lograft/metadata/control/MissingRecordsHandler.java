@@ -15,9 +15,10 @@ import java.util.List;
  * Handles a follower's report that its leader lacks committed records. That takes faults on two disks, or one fault and
  * an election that has stopped waiting for this follower.
  *
- * <p>If the follower still counts in elections, or the leader is an unconfirmed winner, that leader has committed nothing. It then counts as lost, and the
- * election is repeated. Otherwise the leader may have committed other records at those offsets, and it is too late. It
- * goes on in an unclean epoch, which raises the alarm, tells consumers, and lets the follower save its records.
+ * <p>If the follower still counts in elections, nothing was committed without it. The leader then counts as lost, and the
+ * election is repeated. Otherwise nothing changes while the leader is an unconfirmed winner, because a member with those
+ * records would still take over. After that it is too late. The leader goes on in an unclean epoch, which raises the
+ * alarm, tells consumers, and lets the follower save its records.
  */
 final class MissingRecordsHandler {
     private MissingRecordsHandler() {}
@@ -53,9 +54,15 @@ final class MissingRecordsHandler {
         TopicImage topic = image.hostedTopic(report.partition().topic()).orElseThrow();
         BrokerId leader = new BrokerId(partition.leader());
         PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
-        if (partition.countsInElections(report.follower().id()) || draft.unconfirmedWinner().isPresent()) {
+        if (partition.countsInElections(report.follower().id())) {
             draft.markLost(leader, new LostReplica(report.partition(), LostReplica.Cause.DISK, -1, 0));
             new LeaderAndIsrSelector(image).reconcile(draft);
+        } else if (draft.unconfirmedWinner().isPresent()) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.UNSAFE_CHANGE,
+                    image.nameOf(report.partition()) + " waits for the brokers " + draft.formerMembers()
+                            + ", which may have those records; to give the records up, set min.insync.replicas=1 until"
+                            + " the replicas are in sync");
         } else {
             draft.beginUncleanEpoch(leader);
         }

@@ -217,14 +217,14 @@ class RestartElectionTest {
     }
 
     @Test
-    void aWinnerThatHasCommittedNothingIsLostWhoeverHasMore() {
+    void aReplicaThatIsNoMemberWaitsWithTheWinnerForTheMembers() {
         world.propose(world.proposal(id, 1, 3));
         electAfterWait(1);
         world.start(2);
 
-        reportMissingRecords(2, partition().leaderEpoch());
+        assertThat(reportMissingRecords(2, partition().leaderEpoch())).isEqualTo(ErrorCode.UNSAFE_CHANGE);
 
-        assertThat(partition().hasLeader()).isFalse();
+        assertThat(partition().leader()).isEqualTo(1);
         assertThat(partition().eligible()).isEqualTo(ids(3));
         assertThat(partition().lastUncleanEpoch()).isNegative();
     }

@@ -80,7 +80,7 @@ public final class IsrProposalSender implements ReplicaControllerPort {
                         report.highWatermark()))
                 .thenAccept(reply -> {
                     if (!reply.isOk()) {
-                        LOG.info("{}: the controller has not taken that report: {}", name(partition), reply.message());
+                        LOG.warn("{}: the controller has not taken that report: {}", name(partition), reply.message());
                     }
                 });
     }
