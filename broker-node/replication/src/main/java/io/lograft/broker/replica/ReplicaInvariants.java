@@ -24,6 +24,7 @@ final class ReplicaInvariants {
             case ReplicaEffect.Append append -> {
                 Check.that(configuration.isLeader(), "a replica that is not the leader appends a client's batch");
                 Check.equal(append.leaderEpoch(), configuration.leaderEpoch(), "a batch gets another leader epoch");
+                Check.atMost(log.lastEpoch(), append.leaderEpoch(), "the log ends with a later leader epoch");
             }
             case ReplicaEffect.AppendReplicated append -> {
                 Check.that(!configuration.isLeader(), "the leader appends another leader's batches");
