@@ -1,5 +1,6 @@
 package io.lograft.broker.dump;
 
+import java.nio.charset.StandardCharsets;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.io.DiskFault;
@@ -78,12 +79,15 @@ final class RecoveryPlanDump {
     private LogCheckpoints checkpointsOf(String logDirectory, String folder) throws IOException {
         String root = logDirectory + "/";
         boolean isClean = ReadOnlyFiles.exists(root + LogDumpFileNames.CLEAN);
-        byte[] content = ReadOnlyFiles.readWhole(root + InventoryFile.NAME, LogDumpTextFileReader.SIZE_BYTES_MAX)
-                .orElse(new byte[0]);
-        if (!Arrays.equals(content, inventory)) {
+        // An inventory without the mark is left from an interrupted conversion, or from before a rollback.
+        boolean isConverted = new String(read(root + "meta.properties"), StandardCharsets.UTF_8).contains("\ninventory=");
+        byte[] content = isConverted ? read(root + InventoryFile.NAME) : new byte[0];
+        byte[] copy = isConverted ? read(root + InventoryFile.COPY_NAME) : new byte[0];
+        if (!Arrays.equals(content, inventory) || listed.isEmpty()) {
             inventory = content;
             listed.clear();
             InventoryFile.parse(content)
+                    .or(() -> InventoryFile.parse(copy))
                     .orElse(List.of())
                     .forEach(entry -> listed.put(entry.folder().name(), entry.offsets()));
         }
@@ -98,5 +102,9 @@ final class RecoveryPlanDump {
                 LogDumpTextFileReader.checkpointed(root + LogDumpFileNames.HIGH_WATERMARKS, folder),
                 LogDumpTextFileReader.findCheckpointed(root + LogDumpFileNames.LOG_STARTS, folder)
                         .orElse(-1));
+    }
+
+    private static byte[] read(String path) throws IOException {
+        return ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX).orElse(new byte[0]);
     }
 }

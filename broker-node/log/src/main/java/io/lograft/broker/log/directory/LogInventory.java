@@ -30,7 +30,8 @@ import java.util.TreeMap;
  *
  * <p>A directory stores its inventory in {@link CheckpointsByName} until it is converted, and then in the {@link
  * InventoryFile}. A mark in {@code meta.properties} commits the conversion. Until that is written, both forms are
- * written, and only the older one is read.
+ * written, and only the older one is read. Both are also written while the metadata version allows a rollback, as it does
+ * again after the restore of an older backup.
  */
 final class LogInventory {
 
@@ -65,9 +66,8 @@ final class LogInventory {
         }
         if (meta.hasInventory()) {
             readInventoryFiles();
-        } else {
-            byName.read();
         }
+        byName.read();
     }
 
     private void readInventoryFiles() throws IOException {
@@ -147,7 +147,7 @@ final class LogInventory {
     /** Returns true if a new log in this folder might be given the stored checkpoints of a former log. */
     synchronized boolean mayListFormerLog(LogFolder folder) throws IOException {
         survey();
-        return hasStaleEntries || !missing.isEmpty() || (!meta.hasInventory() && byName.mayHave(folder.partition()));
+        return hasStaleEntries || !missing.isEmpty() || (mayBeReadByName() && byName.mayHave(folder.partition()));
     }
 
     synchronized void warn(String warning) {
@@ -220,11 +220,12 @@ final class LogInventory {
 
     /** Renames the folder of a closed log or copy, durably. The log keeps its checkpoints, whenever a crash comes. */
     synchronized void rename(InventoryEntry entry, LogFolder to) throws IOException {
-        if (hasStaleEntries) {
+        if (hasStaleEntries || meta.hasInventory()) {
+            // The log is opened again with these checkpoints, and takes them for durable.
             write();
         }
         isChanged = true;
-        if (!meta.hasInventory()) {
+        if (mayBeReadByName()) {
             List<InventoryEntry> afterwards = all();
             afterwards.remove(entry);
             afterwards.add(entry.movedTo(to));
@@ -253,6 +254,10 @@ final class LogInventory {
         mayConvert = true;
     }
 
+    private boolean mayBeReadByName() {
+        return !meta.hasInventory() || !mayConvert;
+    }
+
     private boolean isConverting() {
         return mayConvert && !meta.hasInventory() && meta.identity().isPresent();
     }
@@ -266,7 +271,8 @@ final class LogInventory {
         List<InventoryEntry> entries = all();
         if (meta.hasInventory()) {
             InventoryFile.write(store, entries);
-        } else {
+        }
+        if (mayBeReadByName()) {
             byName.write(entries);
         }
         if (isConverting()) {
