@@ -80,7 +80,7 @@ final class RecoveryPlanDump {
         String root = logDirectory + "/";
         boolean isClean = ReadOnlyFiles.exists(root + LogDumpFileNames.CLEAN);
         // An inventory without the mark is left from an interrupted conversion, or from before a rollback.
-        boolean isConverted = new String(read(root + "meta.properties"), StandardCharsets.UTF_8).contains("\ninventory=");
+        boolean isConverted = new String(read(root + LogDumpFileNames.META), StandardCharsets.UTF_8).contains("\ninventory=");
         byte[] content = isConverted ? read(root + InventoryFile.NAME) : new byte[0];
         byte[] copy = isConverted ? read(root + InventoryFile.COPY_NAME) : new byte[0];
         if (!Arrays.equals(content, inventory) || listed.isEmpty()) {
