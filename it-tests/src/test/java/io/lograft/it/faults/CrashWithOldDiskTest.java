@@ -68,14 +68,18 @@ class CrashWithOldDiskTest {
                     "the old copy leads after the wait, and commits alone where it may",
                     () -> partitionOnFirstAndThird(cluster, PAIR).leader() == 1
                             && partitionOnFirstAndThird(cluster, LONE_PAIR).leader() == 1
-                            && partitionOnFirstAndThird(cluster, LONE_PAIR).eligible().isEmpty());
+                            && partitionOnFirstAndThird(cluster, LONE_PAIR)
+                                    .eligible()
+                                    .isEmpty());
 
             brokers.restart(List.of(3));
 
             awaitInSync(cluster);
             assertThat(read(PAIR)).containsExactlyInAnyOrderElementsOf(allValues());
-            assertThat(partitionOnFirstAndThird(cluster, PAIR).lastUncleanEpoch()).isNegative();
-            assertThat(partitionOnFirstAndThird(cluster, LONE_PAIR).lastUncleanEpoch()).isPositive();
+            assertThat(partitionOnFirstAndThird(cluster, PAIR).lastUncleanEpoch())
+                    .isNegative();
+            assertThat(partitionOnFirstAndThird(cluster, LONE_PAIR).lastUncleanEpoch())
+                    .isPositive();
             assertThat(brokers.said(3)).contains("the leader lacks committed records", "they are kept in the folder");
         }
     }

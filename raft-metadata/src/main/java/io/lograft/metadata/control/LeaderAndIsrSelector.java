@@ -1,12 +1,12 @@
 package io.lograft.metadata.control;
 
-import java.util.Comparator;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -39,7 +39,9 @@ public record LogElection(List<LostMember> reports, boolean isComplete, FlushMod
         boolean isUnavoidable = isComplete && commitMode != FlushMode.QUORUM;
         return isClean || isUnavoidable
                 ? LostMember.longest(reports)
-                        .flatMap(longest -> reports.stream().filter(report -> !longest.isLongerThan(report)).findFirst())
+                        .flatMap(longest -> reports.stream()
+                                .filter(report -> !longest.isLongerThan(report))
+                                .findFirst())
                         .map(report -> new Winner(report.broker(), isClean))
                 : Optional.empty();
     }

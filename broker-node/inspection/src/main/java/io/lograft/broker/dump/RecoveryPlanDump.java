@@ -1,6 +1,5 @@
 package io.lograft.broker.dump;
 
-import java.nio.charset.StandardCharsets;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.io.DiskFault;
@@ -11,6 +10,7 @@ import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.recovery.LogCheckpoints;
 import io.lograft.broker.log.recovery.LogRecovery;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +80,8 @@ final class RecoveryPlanDump {
         String root = logDirectory + "/";
         boolean isClean = ReadOnlyFiles.exists(root + LogDumpFileNames.CLEAN);
         // An inventory without the mark is left from an interrupted conversion, or from before a rollback.
-        boolean isConverted = new String(read(root + LogDumpFileNames.META), StandardCharsets.UTF_8).contains("\ninventory=");
+        boolean isConverted =
+                new String(read(root + LogDumpFileNames.META), StandardCharsets.UTF_8).contains("\ninventory=");
         byte[] content = isConverted ? read(root + InventoryFile.NAME) : new byte[0];
         byte[] copy = isConverted ? read(root + InventoryFile.COPY_NAME) : new byte[0];
         if (!Arrays.equals(content, inventory) || listed.isEmpty()) {
@@ -105,6 +106,7 @@ final class RecoveryPlanDump {
     }
 
     private static byte[] read(String path) throws IOException {
-        return ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX).orElse(new byte[0]);
+        return ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX)
+                .orElse(new byte[0]);
     }
 }

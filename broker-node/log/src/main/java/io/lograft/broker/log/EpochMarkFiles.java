@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *   <li>From the oldest mark on, every epoch has one. Only a power cut can take a mark, and only while the epoch's
  *       batches are unflushed or in the journal.
  *   <li>A new log has a mark with the epoch -1. So a log without marks was last written by version 0.6.0 or older,
- *       which deletes them as leftovers.
+ *       which deletes them as leftovers, or was moved from another log directory.
  * </ul>
  */
 final class EpochMarkFiles {

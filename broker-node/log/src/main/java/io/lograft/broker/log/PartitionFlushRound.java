@@ -85,6 +85,11 @@ public final class PartitionFlushRound {
             for (LogFile file : work.files()) {
                 file.force();
             }
+            if (work.marks().ending() != null && work.epochs() != null) {
+                // So far, only the journal may confirm a new epoch, so its mark must be durable before the journal's
+                // goes.
+                directory.store().syncDirectory(directory.directory());
+            }
             hasMarked = work.marks().apply(directory);
         } catch (ClosedChannelException closedMeanwhile) {
             return;

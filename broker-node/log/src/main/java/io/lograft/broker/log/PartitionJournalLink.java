@@ -143,6 +143,8 @@ final class PartitionJournalLink {
     void detach() throws IOException {
         if (mark != null) {
             marked.force();
+            // The epoch marks take over from the journal.
+            files.store().syncDirectory(files.directory());
             files.deleteMark(mark);
             files.store().syncDirectory(files.directory());
             mark = null;

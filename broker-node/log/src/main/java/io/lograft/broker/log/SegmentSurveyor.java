@@ -170,7 +170,9 @@ public final class SegmentSurveyor {
             boolean hasNext = walker.next();
             while (hasNext && (walker.isAtBatch() || walker.nextOffset() < nextBase)) {
                 runs.add(walker);
-                draft.recordFound(walker, config.indexIntervalBytes(), nowMs);
+                // A draft beyond the limit will be dropped, so it gets no more index entries.
+                boolean isTooLarge = draft.indexes().pendingBytes() > draftBytesLeft;
+                draft.recordFound(walker, isTooLarge ? Integer.MAX_VALUE : config.indexIntervalBytes(), nowMs);
                 hasNext = walker.next();
             }
             keep(draft);

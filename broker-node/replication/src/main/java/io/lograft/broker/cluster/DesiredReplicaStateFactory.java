@@ -1,6 +1,5 @@
 package io.lograft.broker.cluster;
 
-import java.util.Set;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
@@ -33,6 +32,7 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
@@ -63,8 +63,12 @@ final class DesiredReplicaStateFactory {
                 new CommitModes(
                         partition.commitMode(),
                         wantedCommitMode(image, topic, partition),
-                        partition.reassignment().map(move -> Set.copyOf(move.target())).orElse(Set.of())),
-                new ElectionState(image.supports(Feature.COMPARED_LOGS), partition.epochGap(), absent(image, partition)));
+                        partition
+                                .reassignment()
+                                .map(move -> Set.copyOf(move.target()))
+                                .orElse(Set.of())),
+                new ElectionState(
+                        image.supports(Feature.COMPARED_LOGS), partition.epochGap(), absent(image, partition)));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)

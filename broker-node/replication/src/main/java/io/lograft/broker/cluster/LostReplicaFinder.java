@@ -1,13 +1,12 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.metadata.control.LogElection;
-import java.util.function.Predicate;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.control.LogElection;
 import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -111,8 +111,8 @@ public final class LostReplicaFinder {
      * Returns true if another live broker has every committed record. If not, a damaged replica is better than none.
      */
     public static boolean hasLiveCompleteCopy(ClusterImage image, BrokerId self, PartitionId id) {
-        Predicate<BrokerId> isOtherLive = broker ->
-                !broker.equals(self) && image.broker(broker).filter(BrokerImage::isLive).isPresent();
+        Predicate<BrokerId> isOtherLive = broker -> !broker.equals(self)
+                && image.broker(broker).filter(BrokerImage::isLive).isPresent();
         return image.hostedPartition(id)
                 .filter(partition -> Stream.concat(partition.isr().stream(), partition.eligible().stream())
                                 .anyMatch(isOtherLive)
@@ -166,7 +166,8 @@ public final class LostReplicaFinder {
     /** A long list is reported in parts, which ends only because each part is then left out. */
     private static boolean isReported(ClusterImage image, PartitionImage partition, LostMember found) {
         return partition.lostMembers().stream()
-                .filter(known -> known.broker().equals(found.broker()))
+                .filter(known -> known.broker().equals(found.broker())
+                        && !partition.isr().contains(known.broker()))
                 .anyMatch(known -> known.updatedBy(found).equals(known)
                         && (image.supports(Feature.COMPARED_LOGS) || !found.isLongerThan(known)));
     }
@@ -208,12 +209,17 @@ public final class LostReplicaFinder {
                     ? Optional.of(whole)
                     : Optional.of(doubtful(id, hadTail, -1, 0)).filter(empty -> comparesLogs);
         }
+        if (log.lastEpoch() > partition.leaderEpoch()) {
+            // Only a log without epoch marks opens with a damaged epoch, which would win any election.
+            return Optional.of(whole);
+        }
         StartupState found = candidates.get(0).found();
         boolean isOldCopy = isStaleDirectory(image, self, candidates.get(0).id(), found) && !found.isNew();
         if (isOldCopy || candidates.get(0).damaged().contains(id)) {
             return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
         }
-        boolean hadTail = (log.mode() == FlushMode.OS || partition.commitMode() == FlushMode.QUORUM) && !found.tailsAreSafe();
+        boolean hadTail =
+                (log.mode() == FlushMode.OS || partition.commitMode() == FlushMode.QUORUM) && !found.tailsAreSafe();
         return Optional.of(doubtful(id, hadTail, log.lastEpoch(), log.logEndOffset()))
                 .filter(report -> hadTail || comparesLogs);
     }

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica;
 
 import io.lograft.model.BrokerId;
-import java.util.Set;
 import io.lograft.model.FlushMode;
+import java.util.Set;
 
 /**
  * A partition's commit mode, which tells the controller how the replicas may hold committed records. The leader changes

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica;
 
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.model.BrokerId;
 import java.util.Set;
-import io.lograft.metadata.command.EpochGap;
 
 /**
  * What a replica must know of how its partition's next leader would be elected.

@@ -1,14 +1,14 @@
 package io.lograft.broker.replica;
 
-import io.lograft.model.BrokerId;
-import java.util.Set;
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.control.IsrConfirmationPolicy;
 import io.lograft.model.Backoff;
+import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides on a partition's leader which followers leave and join the ISR, and proposes the new ISR to the controller.

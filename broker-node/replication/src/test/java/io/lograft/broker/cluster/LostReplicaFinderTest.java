@@ -1,6 +1,5 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.metadata.command.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
@@ -9,6 +8,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
@@ -112,6 +112,23 @@ class LostReplicaFinderTest {
                 .containsExactly(tail);
         assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, LostReplica.Cause.RESTART, 3, 100))))
                 .containsExactly(tail);
+    }
+
+    @Test
+    void anUnconfirmedWinnerIsReportedAgainSoThatItLeavesTheIsr() {
+        raiseVersion();
+        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+
+        assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of(tail.from(SELF))))
+                .containsExactly(tail);
+    }
+
+    @Test
+    void aLogThatEndsWithAnEpochThatNoLeaderHadIsLost() {
+        Map<PartitionId, LogState> logs = Map.of(IN_SYNC, new LogState(FlushMode.COMMIT, 4, 100));
+
+        assertThat(find(new StartupState(false, LAST_UNFENCED, true), logs, Set.of()))
+                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
     private void raiseVersion() {

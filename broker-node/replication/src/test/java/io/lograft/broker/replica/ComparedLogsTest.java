@@ -1,7 +1,5 @@
 package io.lograft.broker.replica;
 
-import io.lograft.model.BrokerId;
-import java.util.Set;
 import static io.lograft.broker.replica.ReplicaFixture.broker;
 import static io.lograft.model.FlushMode.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,9 +9,11 @@ import io.lograft.broker.replica.ReplicaEffect.ProposeIsr;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimLog;
 import io.lograft.metadata.command.EpochGap;
+import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What leaders and followers do so that an election may compare the logs of restarted replicas. */
@@ -83,7 +83,12 @@ class ComparedLogsTest {
     @Test
     void aWinnerLetsNoFencedMemberTruncateButOneWithAFullDisk() {
         absent = Set.of(broker(3));
-        configure(1, 2, winner(), new Member(broker(2), 102, false, false, false, true), new Member(broker(3), 103, false, true, false));
+        configure(
+                1,
+                2,
+                winner(),
+                new Member(broker(2), 102, false, false, false, true),
+                new Member(broker(3), 103, false, true, false));
 
         f.follow(2, 1);
         f.follow(3, 1);

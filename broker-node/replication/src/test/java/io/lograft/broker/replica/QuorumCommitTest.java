@@ -1,6 +1,5 @@
 package io.lograft.broker.replica;
 
-import java.util.Set;
 import static io.lograft.broker.replica.ReplicaFixture.broker;
 import static io.lograft.model.FlushMode.COMMIT;
 import static io.lograft.model.FlushMode.OS;
@@ -16,6 +15,7 @@ import io.lograft.metadata.command.EpochGap;
 import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** How leaders and followers behave with the commit mode QUORUM, and how a leader changes the commit mode. */

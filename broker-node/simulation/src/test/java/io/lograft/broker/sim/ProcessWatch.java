@@ -220,7 +220,7 @@ final class ProcessWatch implements LocalReplicaRegistry.Watcher {
                     .filter(known -> known.isr().contains(process.brokerId())
                             || known.eligible().contains(process.brokerId()))
                     .isPresent();
-            // The complete copy of a move is not recovered, and has no tail that a power cut could take.
+            // The complete copy of a move has no tail that a power cut could take.
             // The metadata may come to name it after the start, by a late command of the process before.
             DirectoryId found = recovered.get(partition);
             boolean isCopy = (found == null || !storage.mayHaveReplicaIn(partition, found))

@@ -21,7 +21,7 @@ record RecoveryPlan(String folder, List<RecoveryStep> steps, long logEndOffset, 
     }
 
     Optional<RecoveryStep.Refuse> refusal() {
-        return steps.getFirst() instanceof RecoveryStep.Refuse refusal ? Optional.of(refusal) : Optional.empty();
+        return steps.getLast() instanceof RecoveryStep.Refuse refusal ? Optional.of(refusal) : Optional.empty();
     }
 
     /** Describes the steps that an operator may want to know of, each in a sentence. */

@@ -69,8 +69,13 @@ final class RecoveryPlanner {
                 : finish(epochs, end);
     }
 
+    /** A refused log is a source for repairs, so it gets the batches that only the journal has. */
     private RecoveryPlan refuse(RecoveryStep.Refuse refusal) {
-        return RecoveryPlan.refusing(survey.folder(), refusal);
+        if (survey.journal().sizeBytes() > 0) {
+            steps.add(new RecoveryStep.ReplayJournal(survey.journal().sizeBytes()));
+        }
+        steps.add(refusal);
+        return new RecoveryPlan(survey.folder(), steps, -1, null);
     }
 
     /** Makes the files what the survey has taken them for. */

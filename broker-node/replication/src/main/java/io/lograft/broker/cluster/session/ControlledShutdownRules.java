@@ -32,10 +32,11 @@ final class ControlledShutdownRules {
 
     /** Returns true if the broker can stop without a pause of writes that a short wait would prevent. */
     static boolean isDone(ClusterImage image, BrokerId self) {
-        return image.hostedTopics().stream().allMatch(topic -> topic.partitions().stream()
-                .noneMatch(partition -> partition.isLedBy(self)
-                        ? partition.isr().stream().anyMatch(member -> isAvailable(image, member))
-                        : awaitsConfirmation(image, topic, partition, self)));
+        return image.hostedTopics().stream()
+                .allMatch(topic -> topic.partitions().stream()
+                        .noneMatch(partition -> partition.isLedBy(self)
+                                ? partition.isr().stream().anyMatch(member -> isAvailable(image, member))
+                                : awaitsConfirmation(image, topic, partition, self)));
     }
 
     /**
