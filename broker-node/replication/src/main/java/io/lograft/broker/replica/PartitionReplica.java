@@ -437,7 +437,10 @@ public final class PartitionReplica {
     }
 
     private String endNotKnown() {
-        return "leader epoch " + configuration.leaderEpoch() + " has just begun; it is not known yet how far records"
+        String cause = configuration.isrSize() < configuration.minimum()
+                ? " has fewer in-sync replicas than min.insync.replicas"
+                : " has just begun";
+        return "leader epoch " + configuration.leaderEpoch() + cause + "; it is not known yet how far records"
                 + " are committed, at least up to " + highWatermark.offset();
     }
 
