@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
  */
 final class CrashRun {
     private static final int ROUNDS = 4;
+    private static final List<FlushMode> MODES = List.of(FlushMode.COMMIT, FlushMode.OS, FlushMode.QUORUM);
 
     private final SimWorld world;
     private final FlushMode mode;
@@ -33,7 +34,7 @@ final class CrashRun {
     CrashRun(long seed, SimWorkload workload, ElectionMistake mistake) {
         this.world =
                 new SimWorld(new SplittableRandom(seed + workload.name().hashCode()).nextLong(), TestSeeds.isReplay());
-        this.mode = FlushMode.values()[Math.floorMod(seed, FlushMode.values().length)];
+        this.mode = MODES.get(Math.floorMod(seed, MODES.size()));
         this.mistake = mistake;
         cluster = new DamagedCluster(world, workload, DamageMistake.NONE);
         writers = new Writers(cluster, workload);
