@@ -45,8 +45,10 @@ final class MetaPropertiesFile {
                     Long.parseLong(required(fields, "broker.epoch"))));
             hasInventory = fields.containsKey(INVENTORY_KEY);
         } catch (IllegalArgumentException damaged) {
-            throw new IOException(store + "/" + META + " is damaged: " + damaged.getMessage()
-                    + "; restore that file, or empty the directory to have it refilled from the other replicas", damaged);
+            throw new IOException(
+                    store + "/" + META + " is damaged: " + damaged.getMessage()
+                            + "; restore that file, or empty the directory to have it refilled from the other replicas",
+                    damaged);
         }
     }
 
