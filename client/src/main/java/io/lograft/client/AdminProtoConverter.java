@@ -223,7 +223,11 @@ final class AdminProtoConverter {
                 quorum.getWrongClocksList().stream()
                         .map(clock ->
                                 new QuorumDescription.Clock(clock.getBrokerId(), Duration.ofMillis(clock.getAheadMs())))
-                        .toList());
+                        .toList(),
+                new QuorumDescription.Conflicts(
+                        List.copyOf(quorum.getDifferingVotersList()),
+                        List.copyOf(quorum.getBrokersWithNewerMetadataList()),
+                        List.copyOf(quorum.getBrokersWithUnknownLogsList())));
     }
 
     static TopicListing listing(TopicResult result) {

@@ -370,7 +370,8 @@ public final class Operations {
 
     /**
      * Lets retention, compaction and all other deletions run again, which a restore of the metadata has paused. They
-     * apply the present settings at once. Does nothing if they are not paused.
+     * apply the present settings at once. Groups and queues that wait because the metadata is older than the logs
+     * continue too. Does nothing if they are not paused.
      */
     public void resumeDeletions() {
         alterBrokers(Map.of(), List.of("deletions.paused"));

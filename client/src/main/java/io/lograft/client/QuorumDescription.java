@@ -15,6 +15,7 @@ import java.util.List;
  *
  * @param leaderId broker id of the Raft leader, -1 while there is none
  * @param wrongClocks brokers whose clocks are more than a minute from those of most brokers
+ * @param conflicts the brokers whose metadata or logs contradict the controller's metadata
  */
 public record QuorumDescription(
         int leaderId,
@@ -23,14 +24,49 @@ public record QuorumDescription(
         long appliedIndex,
         long snapshotIndex,
         List<Voter> voters,
-        List<Clock> wrongClocks) {
+        List<Clock> wrongClocks,
+        Conflicts conflicts) {
     private static final long SILENT_MS_MAX = 2_000;
+
+    /** Creates a description without {@code conflicts}, for backward compatibility. */
+    public QuorumDescription(
+            int leaderId,
+            long term,
+            long commitIndex,
+            long appliedIndex,
+            long snapshotIndex,
+            List<Voter> voters,
+            List<Clock> wrongClocks) {
+        this(
+                leaderId,
+                term,
+                commitIndex,
+                appliedIndex,
+                snapshotIndex,
+                voters,
+                wrongClocks,
+                new Conflicts(List.of(), List.of(), List.of()));
+    }
 
     /** Creates a description without {@code wrongClocks}, for backward compatibility. */
     public QuorumDescription(
             int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {
         this(leaderId, term, commitIndex, appliedIndex, snapshotIndex, voters, List.of());
     }
+
+    /**
+     * The ids of the brokers that contradict the controller's metadata. Deletions are paused while there are any.
+     *
+     * <pre>{@code
+     * quorum.conflicts().differingVoters().forEach(id -> System.out.println("replace voter " + id));
+     * }</pre>
+     *
+     * @param differingVoters their metadata differs from the controller's
+     * @param withNewerMetadata their log directories have a newer copy of the metadata than the quorum
+     * @param withUnknownLogs they have logs that neither the restored metadata nor their copy of it lists
+     */
+    public record Conflicts(
+            List<Integer> differingVoters, List<Integer> withNewerMetadata, List<Integer> withUnknownLogs) {}
 
     /**
      * A broker whose clock is wrong. Records that are sent to it may be refused for their timestamps.

@@ -47,7 +47,9 @@ enum VoterReplacementSteps {
     }
 
     private static boolean isWorking(QuorumDescription.Voter voter, QuorumDescription quorum) {
-        if (voter.isSilent() || voter.isStalled()) {
+        if (voter.isSilent()
+                || voter.isStalled()
+                || quorum.conflicts().differingVoters().contains(voter.brokerId())) {
             return false;
         }
         if (voter.matchIndex() < 0 && voter.brokerId() != quorum.leaderId()) {

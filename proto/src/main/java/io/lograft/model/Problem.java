@@ -66,7 +66,11 @@ public enum Problem {
     /** A certificate expires soon, an ACL can never match, or the like. */
     SECURITY,
     /** A broker's file has a default for topics that does not apply, because other brokers' files differ. */
-    FILES_DIFFER;
+    FILES_DIFFER,
+    /** Some voters have other metadata than the controller. */
+    VOTERS_DIFFER,
+    /** The metadata is older than the logs of some brokers, as after the restore of an old backup. */
+    METADATA_OUTDATED;
 
     /** Returns true if a cluster is still healthy with a finding of this kind. */
     public boolean isNote() {

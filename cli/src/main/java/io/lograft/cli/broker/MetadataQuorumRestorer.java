@@ -12,6 +12,8 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.remote.ObjectStoreFactory;
+import io.lograft.broker.host.MetadataCopyFile;
+import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.remote.restore.ManifestPointerRecovery;
 import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -23,6 +25,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.ratis.MetadataRevision;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumRestore;
 import io.lograft.model.AddressText;
@@ -30,9 +33,12 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,14 +49,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Creates a new single-voter metadata quorum in a stopped broker's directory, from a backup or from the broker's own
- * metadata. Implements {@code metadata restore} and {@code metadata recover}.
+ * Creates a new single-voter metadata quorum in a stopped broker's directory. It takes the newest metadata among a backup
+ * or the broker's own voter, and the copies in its log directories. Implements {@code metadata restore} and {@code metadata recover}.
  */
 public final class MetadataQuorumRestorer {
     /**
      * The arguments of the command.
      *
      * @param backup empty: start from the broker's own metadata directory
+     * @param ignoresNewerCopies take the backup even if a log directory has newer metadata
      * @param sets {@code KEY=VALUE}, as the broker is started with
      */
     public record Request(
@@ -58,15 +65,20 @@ public final class MetadataQuorumRestorer {
             Optional<Path> configFile,
             List<String> sets,
             boolean isDryRun,
-            boolean ignoresRemoteStorage) {}
+            boolean ignoresRemoteStorage,
+            boolean ignoresNewerCopies) {}
 
     /**
      * The metadata that were taken, and the broker that is the only voter now.
      *
+     * @param source the file or directory from which the metadata comes
+     * @param isFromLogs that is the copy in a log directory, or no older than that
      * @param access empty for an open cluster without users and ACLs
      * @param uploads empty if remote storage was not read
      */
     public record Restored(
+            Path source,
+            boolean isFromLogs,
             String clusterId,
             long index,
             Instant time,
@@ -82,6 +94,12 @@ public final class MetadataQuorumRestorer {
     /** The users and ACLs that the metadata hold. */
     public record RestoredAccess(List<String> passwordUsers, List<String> blockedUsers, long aclCount) {}
 
+    private record Source(Path path, MetadataBackup backup, MetadataRevision revision) {
+        Source(Path path, MetadataBackup backup) {
+            this(path, backup, MetadataRevision.of(backup.image()));
+        }
+    }
+
     private MetadataQuorumRestorer() {}
 
     /**
@@ -94,9 +112,19 @@ public final class MetadataQuorumRestorer {
             throw stillRuns(config.brokerId());
         }
         QuorumConfig quorum = BrokerDirectoryLayout.quorum(config);
-        MetadataBackup source = request.backup().isPresent()
-                ? MetadataBackup.read(request.backup().get())
-                : QuorumRestore.salvage(quorum);
+        Optional<Source> named = request.backup().isPresent()
+                ? Optional.of(new Source(
+                        request.backup().get(),
+                        MetadataBackup.read(request.backup().get())))
+                : QuorumRestore.salvage(quorum).map(own -> new Source(quorum.dir(), own));
+        Optional<Source> copy = newestCopy(config, named);
+        Optional<Source> newer = copy.filter(found ->
+                named.isEmpty() || found.revision().isNewerThan(named.get().revision()));
+        Source chosen = (request.ignoresNewerCopies() ? named : newer.or(() -> named))
+                .orElseThrow(
+                        () -> new IOException(quorum.dir() + " has no metadata, and the log directories have no copy;"
+                                + " use another broker, or a backup with \"lograft metadata restore\""));
+        MetadataBackup source = chosen.backup();
         ClusterImage image = source.image();
         if (!request.isDryRun()) {
             checkSafe(source);
@@ -107,11 +135,17 @@ public final class MetadataQuorumRestorer {
             QuorumRestore.bootstrap(
                     quorum,
                     MetadataBackupRestorer.of(
-                            recovery.map(ManifestPointerRecovery::image).orElse(image), System.currentTimeMillis()));
+                            chosen.revision()
+                                    .markUnconfirmed(recovery.map(ManifestPointerRecovery::image)
+                                            .orElse(image)),
+                            System.currentTimeMillis()));
         }
         return new Restored(
+                chosen.path(),
+                copy.filter(found -> !found.revision().isNewerThan(chosen.revision()))
+                        .isPresent(),
                 image.clusterId(),
-                image.index(),
+                chosen.revision().index(),
                 Instant.ofEpochMilli(source.timeMs()),
                 image.topicCount(),
                 image.topic(InternalTopic.SCHEMAS.topicName())
@@ -120,6 +154,25 @@ public final class MetadataQuorumRestorer {
                 config.brokerId().value(),
                 accessIn(image.access().values(), config.security().mode()),
                 recovery.map(found -> new LaterUploads(found.movedCount(), found.notes())));
+    }
+
+    /** Returns the newest copy in the log directories, of the same cluster as {@code named}. A failed disk is skipped. */
+    private static Optional<Source> newestCopy(BrokerConfig config, Optional<Source> named) throws IOException {
+        List<Source> copies = new ArrayList<>();
+        for (Path directory : config.storage().directories()) {
+            if (Files.isReadable(directory)) {
+                MetadataCopyFile.read(new NioFileStore(directory))
+                        .ifPresent(copy -> copies.add(new Source(directory.resolve(MetadataCopyFile.NAME), copy)));
+            }
+        }
+        return copies.stream()
+                .filter(copy -> named.isEmpty()
+                        || named.get()
+                                .backup()
+                                .image()
+                                .clusterId()
+                                .equals(copy.backup().image().clusterId()))
+                .max(Comparator.comparingLong(copy -> copy.revision().index()));
     }
 
     private static void checkSafe(MetadataBackup source) {

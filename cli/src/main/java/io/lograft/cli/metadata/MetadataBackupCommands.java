@@ -12,6 +12,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
+import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
@@ -89,6 +90,11 @@ final class MetadataBackupCommands {
                         "Do not read remote storage, which is gone for good. IF IT COMES BACK, LATER UPLOADS ARE DELETED.")
         private boolean ignoresRemoteStorage;
 
+        @Option(
+                names = "--ignore-newer",
+                description = "Do not take a newer copy of the metadata from this broker's log directories.")
+        private boolean ignoresNewerCopies;
+
         @Spec
         private CommandSpec spec;
 
@@ -101,7 +107,8 @@ final class MetadataBackupCommands {
                 boolean hasSchemaRegistry,
                 int brokerId,
                 Optional<MetadataQuorumRestorer.RestoredAccess> access,
-                Optional<Uploads> remoteStorage) {}
+                Optional<Uploads> remoteStorage,
+                String source) {}
 
         private record Uploads(int changedPartitions, List<String> notes) {}
 
@@ -112,7 +119,12 @@ final class MetadataBackupCommands {
             CliContext context = CliContext.of(spec);
             MetadataQuorumRestorer.Restored founded = MetadataQuorumRestorer.restore(
                     new MetadataQuorumRestorer.Request(
-                            backup(), Optional.ofNullable(configFile), sets, !isMeant, ignoresRemoteStorage),
+                            backup(),
+                            Optional.ofNullable(configFile),
+                            sets,
+                            !isMeant,
+                            ignoresRemoteStorage,
+                            ignoresNewerCopies),
                     context.environment());
             context.print(CliCommandResult.of(
                     new Restored(
@@ -124,19 +136,23 @@ final class MetadataBackupCommands {
                             founded.hasRegistry(),
                             founded.brokerId(),
                             founded.access(),
-                            founded.uploads().map(uploads -> new Uploads(uploads.partitionCount(), uploads.notes()))),
+                            founded.uploads().map(uploads -> new Uploads(uploads.partitionCount(), uploads.notes())),
+                            founded.source().toString()),
                     out -> {
                         out.println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index()
                                 + ", of "
                                 + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
                                 + Amount.of(founded.topicCount(), "topic"));
+                        out.println("taken from " + founded.source());
                         founded.uploads().ifPresent(uploads -> {
                             out.println("brought up to date from remote storage: "
                                     + Amount.of(uploads.partitionCount(), "partition"));
                             uploads.notes().forEach(note -> out.println("note: " + note));
                         });
-                        founded.access().ifPresent(access -> warning(access).forEach(out::println));
-                        registryWarning(founded).ifPresent(out::println);
+                        if (!founded.isFromLogs()) {
+                            founded.access().ifPresent(access -> warning(access).forEach(out::println));
+                            registryWarning(founded).ifPresent(out::println);
+                        }
                         if (isMeant) {
                             nextSteps(founded).forEach(out::println);
                         } else {
@@ -175,7 +191,7 @@ final class MetadataBackupCommands {
                 "move metadata.dir of every other broker away; if it is also a log directory, move only its folder \"metadata\"",
                 "start this broker, then all others"));
         Instant since = founded.time().truncatedTo(ChronoUnit.SECONDS);
-        if (founded.access().isPresent()) {
+        if (founded.access().isPresent() && !founded.isFromLogs()) {
             steps.add("repeat every change to users, passwords, roles, ACLs and blocks since "
                     + since
                     + "; the access_changed lines in the audit logs of all brokers list them");
@@ -183,15 +199,9 @@ final class MetadataBackupCommands {
         steps.add("lograft metadata resume");
         steps.add("if a broker is gone for good, start a new one, and run: lograft broker replace ID --with NEW");
         steps.add("lograft metadata add-voter ID, for each other voter");
-        // Also with a registry in the metadata, because moved replicas are not adopted before metadata version 7.
-        steps.add("before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
-                + " --from-logs LOG_DIR/unclaimed/N");
-        steps.add(
-                "before you start clients, if topics or partitions were added since: lograft kafka import"
-                        + " LOG_DIR/unclaimed/N...; then set the settings of the new topics and the offsets of their groups again");
-        steps.add("before you start workers, delete each queue that was created since, and create it again");
-        steps.add("repeat the other changes since " + since
-                + ", above all longer retentions, cleanup policies and \"topic restore\"");
+        if (!founded.isFromLogs()) {
+            steps.addAll(stepsForOlderMetadata(since));
+        }
         steps.add("lograft metadata resume-deletions");
         List<String> lines = new ArrayList<>(List.of(
                 "retention and all other deletions are paused until the last step",
@@ -202,11 +212,24 @@ final class MetadataBackupCommands {
         return lines;
     }
 
+    private static List<String> stepsForOlderMetadata(Instant since) {
+        return List.of(
+                // Also with a registry in the metadata, because moved replicas are not adopted before metadata version
+                // 7.
+                "before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
+                        + " --from-logs LOG_DIR/unclaimed/N",
+                "if topics or partitions were added since: lograft kafka import LOG_DIR/unclaimed/N...; then set the"
+                        + " settings of the new topics and the offsets of their groups again",
+                "delete each queue that was created since, and create it again",
+                "repeat the other changes since " + since
+                        + ", above all longer retentions, cleanup policies and \"topic restore\"");
+    }
+
     /** {@code metadata restore}. */
     @Command(
             name = "restore",
             description =
-                    "Start a new quorum on this machine's broker with saved metadata. All brokers must be stopped.",
+                    "Start a new quorum on this machine's broker with saved metadata, or with a newer copy from its log directories. All brokers must be stopped.",
             footer = {"", "Example:", "  lograft metadata restore metadata.backup -c broker.properties --execute"})
     static final class Restore extends NewQuorumCommand {
         @Parameters(paramLabel = "FILE", description = "A file that 'metadata save' wrote.")
@@ -221,7 +244,8 @@ final class MetadataBackupCommands {
     /** {@code metadata recover}. */
     @Command(
             name = "recover",
-            description = "Start a new quorum with the metadata of this machine's voter. All brokers must be stopped.",
+            description =
+                    "Start a new quorum with the metadata in this broker's log directories, or that of its voter. All brokers must be stopped.",
             footer = {"", "Example:", "  lograft metadata recover -c broker.properties --execute"})
     static final class Recover extends NewQuorumCommand {
         @Override
@@ -245,6 +269,12 @@ final class MetadataBackupCommands {
                         + " THEY HAVE ARE LOST.")
         private List<Integer> gone = new ArrayList<>();
 
+        @Option(
+                names = "--ignore-newer",
+                description =
+                        "Continue although a broker has a newer copy of the metadata. THE LATER CHANGES ARE LOST.")
+        private boolean ignoresNewerCopies;
+
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             Admin admin = cluster.admin();
@@ -261,6 +291,16 @@ final class MetadataBackupCommands {
                                 + TextTable.numbers(missing) + "; start them, or accept the loss with --without "
                                 + TextTable.numbers(missing));
             }
+            QuorumDescription.Conflicts conflicts = admin.describeQuorum().conflicts();
+            if (!conflicts.withNewerMetadata().isEmpty() && !ignoresNewerCopies) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "the restored metadata is older than the copy on broker "
+                                + TextTable.numbers(conflicts.withNewerMetadata())
+                                + "; stop all brokers and run \"lograft metadata recover\" there, or give up the later changes with --ignore-newer");
+            }
+            boolean isOutdated = !conflicts.withNewerMetadata().isEmpty()
+                    || !conflicts.withUnknownLogs().isEmpty();
             int elected = 0;
             List<TopicPartition> left = new ArrayList<>();
             for (String topic : waitingTopics(admin)) {
@@ -278,7 +318,12 @@ final class MetadataBackupCommands {
                                     elected, left.stream().map(Object::toString).toList()),
                             Amount.past(elected, "leader") + " elected")
                     .then(() -> {
-                        if (admin.describeCluster().gaps().deletionsPaused()) {
+                        if (isOutdated) {
+                            context.err()
+                                    .println("note: the metadata is older than the logs. Groups, queues and the"
+                                            + " automatic creation of topics wait, and deletions stay paused, until you run:"
+                                            + " lograft metadata resume-deletions");
+                        } else if (admin.describeCluster().gaps().deletionsPaused()) {
                             context.err()
                                     .println("note: deletions stay paused until you run: lograft metadata"
                                             + " resume-deletions");
@@ -314,7 +359,8 @@ final class MetadataBackupCommands {
             name = "resume-deletions",
             description = {
                 "After restore or recover: let retention, compaction and all other deletions run again.",
-                "They apply the present settings at once, so repeat the changes since the backup first."
+                "They apply the present settings at once, so repeat the changes since the backup first.",
+                "Groups and queues that wait because the metadata is older than the logs continue too."
             },
             footer = {"", "Example:", "  lograft metadata resume-deletions"})
     static final class ResumeDeletions extends ConnectedCommand {

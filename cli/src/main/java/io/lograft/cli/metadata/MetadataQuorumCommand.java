@@ -48,7 +48,8 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
                 long silentMs,
                 boolean stalled,
                 String directoryId,
-                boolean hasNewDirectory) {}
+                boolean hasNewDirectory,
+                boolean differs) {}
 
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
@@ -60,7 +61,9 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
                             quorum.commitIndex(),
                             quorum.appliedIndex(),
                             quorum.snapshotIndex(),
-                            quorum.voters().stream().map(Status::json).toList()),
+                            quorum.voters().stream()
+                                    .map(voter -> json(voter, quorum))
+                                    .toList()),
                     out -> {
                         out.println("leader " + (quorum.leaderId() < 0 ? "none" : quorum.leaderId()) + ", term "
                                 + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
@@ -76,14 +79,14 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
                                     numberOrNothing(voter.matchIndex()),
                                     voter.matchIndex() < 0 ? "-" : voter.lag(),
                                     numberOrNothing(voter.silentMs()),
-                                    quorum.leaderId() < 0 ? "unknown" : state(voter),
+                                    quorum.leaderId() < 0 ? "unknown" : state(voter, quorum),
                                     voter.directoryId());
                         }
                         out.print(table);
                     });
         }
 
-        private static Voter json(QuorumDescription.Voter voter) {
+        private static Voter json(QuorumDescription.Voter voter, QuorumDescription quorum) {
             return new Voter(
                     voter.brokerId(),
                     voter.address(),
@@ -92,14 +95,18 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
                     voter.silentMs(),
                     voter.isStalled(),
                     voter.directoryId(),
-                    voter.hasNewDirectory());
+                    voter.hasNewDirectory(),
+                    quorum.conflicts().differingVoters().contains(voter.brokerId()));
         }
 
         private static Object numberOrNothing(long number) {
             return number < 0 ? "-" : number;
         }
 
-        private static String state(QuorumDescription.Voter voter) {
+        private static String state(QuorumDescription.Voter voter, QuorumDescription quorum) {
+            if (quorum.conflicts().differingVoters().contains(voter.brokerId())) {
+                return "differs";
+            }
             if (voter.isStalled()) {
                 return "stalled";
             }

@@ -32,7 +32,16 @@ class MetadataBackupCommandsTest {
         MetadataQuorumRestorer.RestoredAccess access =
                 new MetadataQuorumRestorer.RestoredAccess(List.of("alice", "bob"), List.of(), 3);
         MetadataQuorumRestorer.Restored founded = new MetadataQuorumRestorer.Restored(
-                "id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, true, 2, Optional.of(access), Optional.empty());
+                Path.of("backup"),
+                false,
+                "id",
+                7,
+                Instant.parse("2026-01-02T03:04:05Z"),
+                1,
+                true,
+                2,
+                Optional.of(access),
+                Optional.empty());
 
         assertThat(String.join("\n", MetadataBackupCommands.warning(access)))
                 .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");
@@ -46,7 +55,6 @@ class MetadataBackupCommandsTest {
                         "5. if a broker is gone for good",
                         "lograft broker replace",
                         "6. lograft metadata add-voter",
-                        "before you start clients",
                         "lograft kafka import",
                         "offsets of their groups",
                         "delete each queue that was created since",
@@ -58,11 +66,30 @@ class MetadataBackupCommandsTest {
     @Test
     void aRestoreFromBeforeTheFirstSchemaSaysHowToGetTheSchemasBack() {
         MetadataQuorumRestorer.Restored founded = new MetadataQuorumRestorer.Restored(
-                "id", 7, Instant.EPOCH, 1, false, 2, Optional.empty(), Optional.empty());
+                Path.of("backup"), false, "id", 7, Instant.EPOCH, 1, false, 2, Optional.empty(), Optional.empty());
 
         assertThat(MetadataBackupCommands.registryWarning(founded).orElseThrow())
                 .contains("their ids are given again");
         assertThat(MetadataBackupCommands.nextSteps(founded).toString())
                 .contains("before you start producers", "lograft schema import --from-logs");
+    }
+
+    @Test
+    void aRestoreOfTheNewestMetadataHasNothingToRepeat() {
+        MetadataQuorumRestorer.Restored founded = new MetadataQuorumRestorer.Restored(
+                Path.of("metadata-copy"),
+                true,
+                "id",
+                7,
+                Instant.EPOCH,
+                1,
+                false,
+                2,
+                Optional.empty(),
+                Optional.empty());
+
+        assertThat(MetadataBackupCommands.nextSteps(founded).toString())
+                .contains("6. lograft metadata resume-deletions")
+                .doesNotContain("import", "repeat");
     }
 }

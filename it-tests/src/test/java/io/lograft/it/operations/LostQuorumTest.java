@@ -15,6 +15,7 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -86,14 +87,22 @@ class LostQuorumTest {
         brokers.kill(List.of(2, 3, 4));
         loseMetadata(1, 2, 3);
 
-        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 5 topics", "nothing was changed");
+        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("metadata-copy", "nothing was changed");
+        assertThat(onBroker(1, "metadata restore --ignore-newer " + backup).orFail())
+                .contains("with 5 topics", backup);
         assertThat(brokers.metadataDirectory(1)).doesNotExist();
-        assertThat(onBroker(1, "metadata restore --execute " + backup).orFail())
+        assertThat(onBroker(1, "metadata restore --ignore-newer --execute " + backup)
+                        .orFail())
                 .contains("deletions are paused", "lograft metadata resume-deletions");
         brokers.restart(List.of(1));
         assertThat(operator.tries("metadata resume").err()).contains("UNSAFE_CHANGE", "broker 2,3");
         brokers.restart(List.of(2, 3, 4));
-        resumeWithVoters(2, 3);
+        operator.sees("metadata resume", "UNSAFE_CHANGE.*copy on broker 1,2,3,4");
+        resumeWithVoters("metadata resume --ignore-newer", 2, 3);
+        operator.sees("cluster health", "older than its copy on brokers 1, 2, 3 and 4.*groups and queues wait");
+        assertThat(operator.tries("consume orders --group audit --from-beginning --timeout-ms 3000")
+                        .out())
+                .isEmpty();
         brokers.stop(List.of(1));
         brokers.restart(List.of(1));
         assertHas("short", 60);
@@ -116,11 +125,11 @@ class LostQuorumTest {
     void theClusterComesBackFromItsLastVoter() throws IOException {
         brokers.kill(brokers.ids());
         loseMetadata(1, 2);
-        assertThat(onBroker(1, "metadata recover").err()).contains("has no metadata");
+        assertThat(onBroker(1, "metadata recover --ignore-newer").err()).contains("has no metadata");
         onBroker(3, "metadata recover --execute").orFail();
         brokers.restart(List.of(1, 2, 3));
         operator.runs("broker forget 4");
-        resumeWithVoters(1, 2);
+        resumeWithVoters("metadata resume", 1, 2);
         resumeDeletions();
         brokers.kill(List.of(3));
         write("orders", 90, 120);
@@ -140,6 +149,59 @@ class LostQuorumTest {
         operator.awaitsHealth();
     }
 
+    @Test
+    @Order(4)
+    void theClusterComesBackFromItsLogDirectoriesByThePrintedSteps() throws IOException {
+        operator.runs("topic create jobs -p 3 -r 3");
+        operator.runs("queue create mailer --topic jobs");
+        operator.runs("security quota set --user alice producer_byte_rate=1000000");
+        write("jobs", 0, 6);
+        operator.runs("group reset-offsets reports --topic jobs:0 --to-offset 1");
+        // Broker 1 misses the last topic, so the first attempt there has outdated metadata.
+        brokers.stop(List.of(1));
+        operator.runs("topic create newest -p 3 -r 2");
+        write("newest", 0, 6);
+        brokers.kill(List.of(2, 3));
+        loseMetadata(1, 2, 3);
+        onBroker(1, "metadata recover --execute").orFail();
+        brokers.restart(List.of(1, 2, 3));
+        operator.sees("metadata resume", "UNSAFE_CHANGE.*copy on broker 2,3");
+        brokers.stop(List.of(1, 2, 3));
+        loseMetadata(1);
+
+        List<String> steps = printedSteps();
+        assertThat(onBroker(2, steps.get(0).replace(" -c broker.properties", ""))
+                        .orFail())
+                .contains("nothing was changed");
+        assertThat(onBroker(2, steps.get(1).replace(" -c broker.properties", ""))
+                        .orFail())
+                .doesNotContain("import");
+        brokers.restart(List.of(1, 2, 3));
+        operator.sees(steps.get(2), "leaders were elected");
+        steps.subList(3, steps.size()).forEach(operator::runs);
+
+        operator.awaitsHealth();
+        assertHas("newest", 6);
+        assertHas("orders", 120);
+        assertThat(operator.runs("queue list")).contains("mailer");
+        assertThat(operator.runs("security quota list")).contains("alice");
+        assertThat(operator.runs("consume jobs --group reports --from-beginning --until-end")
+                        .lines())
+                .containsExactlyInAnyOrder("1", "2", "3", "4", "5");
+        assertThat(Files.getPosixFilePermissions(brokers.logDirectory(1).resolve("metadata-copy")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    private static List<String> printedSteps() throws IOException {
+        String page = Files.readString(Shell.ROOT.resolve("docs/operations/metadata-recovery.md"));
+        return page.substring(page.indexOf("## Restore the metadata"), page.indexOf("## Restore a backup"))
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("bin/lograft "))
+                .map(line -> line.substring("bin/lograft ".length()))
+                .toList();
+    }
+
     private void moveToBroker4(String topic) {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Map<TopicPartition, List<Integer>> targets = IntStream.range(0, 3)
@@ -154,9 +216,9 @@ class LostQuorumTest {
         }
     }
 
-    private void resumeWithVoters(int first, int second) {
+    private void resumeWithVoters(String resume, int first, int second) {
         assertThat(operator.tries("cluster health").err()).contains("lograft metadata resume");
-        operator.sees("metadata resume", "leaders were elected");
+        operator.sees(resume, "leaders were elected");
         operator.sees("cluster health", "the metadata quorum has 1 of 3 voters");
         operator.runs("metadata add-voter " + first);
         operator.sees("cluster health", "2 of 3 voters.*: broker " + second + " does not vote");

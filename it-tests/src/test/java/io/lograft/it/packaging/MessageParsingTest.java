@@ -55,6 +55,7 @@ final class MessageParsingTest {
             Map.entry("Main.java", "gRPC"),
             Map.entry("SaslMechanisms.java", "a SASL message"),
             Map.entry("MetadataQuorum.java", "Ratis"),
+            Map.entry("MetadataStore.java", "RocksDB"),
             Map.entry("NioFileStore.java", "the operating system"),
             Map.entry("PartitionJsonFileParser.java", "Gson"),
             Map.entry("ConsumeOutputDecoder.java", "characters that cannot be shown"),

@@ -102,7 +102,10 @@ public enum Feature {
     /** Includes the reports of restarted replicas, and a follower's report that its leader lacks committed records. */
     COMPARED_LOGS(9, "elections that compare the logs of restarted replicas"),
     QUORUM_BY_DEFAULT(9, "`flush.mode=quorum` as the default, but only in a new cluster"),
-    LOG_INVENTORY(9, "the inventory of a log directory");
+    LOG_INVENTORY(9, "the inventory of a log directory"),
+    UNCLAIMED_LOGS(9, "keeping a log for a day if the metadata merely lacks it"),
+    /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
+    UNCONFIRMED_METADATA(9, "groups that wait after the quorum has gone back to older metadata");
 
     private final int version;
     private final String description;

@@ -317,6 +317,9 @@ public sealed interface MetadataCommand {
             if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
                 return Feature.PAUSED_DELETIONS;
             }
+            if (key.equals(RetentionSettingTable.UNCONFIRMED_METADATA.key())) {
+                return Feature.UNCONFIRMED_METADATA;
+            }
             if (BalanceSettingTable.has(key)) {
                 return Feature.HEALING;
             }

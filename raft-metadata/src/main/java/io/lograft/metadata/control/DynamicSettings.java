@@ -155,7 +155,8 @@ public final class DynamicSettings {
     /** Returns true for a setting that changes at run time, but not for a single broker. */
     public static boolean isOnlyForAllBrokers(Setting<?> setting) {
         return setting.change() == Setting.Change.FOR_ALL_BROKERS
-                || setting.equals(RetentionSettingTable.DELETIONS_PAUSED);
+                || setting.equals(RetentionSettingTable.DELETIONS_PAUSED)
+                || setting.equals(RetentionSettingTable.UNCONFIRMED_METADATA);
     }
 
     /** Returns the feature that a change of this setting of a broker or group waits for at this version. */
@@ -185,6 +186,9 @@ public final class DynamicSettings {
         }
         if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
             return Optional.of(Feature.PAUSED_DELETIONS);
+        }
+        if (key.equals(RetentionSettingTable.UNCONFIRMED_METADATA.key())) {
+            return Optional.of(Feature.UNCONFIRMED_METADATA);
         }
         if (KafkaCompatibilitySettingTable.isOfKafka44(key)) {
             return Optional.of(Feature.KAFKA_4_4_SETTINGS);

@@ -119,6 +119,14 @@ public final class MetadataBackupRestorer {
                 .anyMatch(partition -> awaitsResume(image, partition));
     }
 
+    /** Returns true unless all partitions still wait for the elections that follow a restore. */
+    public static boolean isResumed(ClusterImage image) {
+        return !awaitsResume(image)
+                || image.hostedTopics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .anyMatch(partition -> partition.lastUncleanEpoch() >= image.index() / NUMBERS_PER_SECOND);
+    }
+
     public static boolean awaitsResume(ClusterImage image, PartitionImage partition) {
         long seconds = image.index() / NUMBERS_PER_SECOND;
         return seconds >= EARLIEST_SECONDS

@@ -177,6 +177,15 @@ public final class ClusterImage {
                 settings(SettingsOwner.ALL_BROKERS).get(RetentionSettingTable.DELETIONS_PAUSED.key()));
     }
 
+    /**
+     * Returns true while the metadata may be older than the logs. Whatever could skip records or use an offset twice
+     * waits then. Resuming the deletions ends that.
+     */
+    public boolean isUnconfirmed() {
+        return areDeletionsPaused()
+                && settings(SettingsOwner.ALL_BROKERS).containsKey(RetentionSettingTable.UNCONFIRMED_METADATA.key());
+    }
+
     /** The rack that a broker has named; empty for none. */
     public String rack(BrokerId broker) {
         return settings(SettingsOwner.broker(broker)).getOrDefault(OperationsSettingTable.RACK.key(), "");

@@ -88,7 +88,7 @@ final class EarlyRaftElectionRuntime implements AutoCloseable {
 
     private void connect(RaftPeerId voter, RaftElectionClient candidacy) {
         try {
-            candidacy.connect(voter);
+            candidacy.probe(voter);
         } catch (IOException failed) {
             dropConnection(voter, candidacy, failed);
         } finally {

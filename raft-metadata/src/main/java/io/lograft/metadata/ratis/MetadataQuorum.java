@@ -10,6 +10,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -24,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
@@ -84,6 +86,9 @@ public final class MetadataQuorum implements AutoCloseable {
     private final EarlyRaftElectionRuntime earlyElection;
     private final RaftRequestInterceptor requests;
     private final RaftLeadershipMonitor leadership;
+    private final VoterRestartGateRuntime gate;
+    private final VoterStateMonitor monitor;
+    private final AtomicBoolean isDamaged = new AtomicBoolean();
     private final RaftTermConfirmationRuntime termConfirmation = new RaftTermConfirmationRuntime(this::raft);
     private final ExecutorService submitter;
     private final RaftAdmin admin;
@@ -93,7 +98,12 @@ public final class MetadataQuorum implements AutoCloseable {
     private final AtomicLong callIds = new AtomicLong(1);
     private volatile boolean isClosed;
 
-    private MetadataQuorum(QuorumConfig config, QuorumDirectory directory, List<Voter> formation, Listeners listeners)
+    private MetadataQuorum(
+            QuorumConfig config,
+            QuorumDirectory directory,
+            List<Voter> formation,
+            VoterRestartGate.Doubt doubt,
+            Listeners listeners)
             throws IOException {
         this.config = config;
         this.formation = formation;
@@ -112,13 +122,18 @@ public final class MetadataQuorum implements AutoCloseable {
         this.requests = new RaftRequestInterceptor(earlyElection);
         this.leadership = new RaftLeadershipMonitor(this, listeners.leadership(), config.timings());
         this.stateMachine = new MetadataStateMachine(
-                directory.storeDir(), listeners.committed(), this::leadershipChanged, new Failures());
-        RaftProperties properties = RatisPropertiesFactory.of(config, directory.raftDir());
+                directory.files().store(), listeners.committed(), this::leadershipChanged, new Failures());
+        this.monitor = new VoterStateMonitor(this::raft, stateMachine, directory.files(), this::damaged);
+        this.gate = new VoterRestartGateRuntime(this::raft, doubt, config.timings());
+        RaftCandidacyInterceptor.register(RaftGroupMapper.peerId(self), gate);
+        RaftProperties properties =
+                RatisPropertiesFactory.of(config, directory.files().group().getParent());
         Parameters parameters = new Parameters();
         RaftConnectionLimiter admission = new RaftConnectionLimiter();
         GrpcServices.Customizer port = (builder, types) -> requests.customize(builder, types)
                 .channelFactory(RaftAcceptThrottle::newPort)
                 .protocolNegotiator(admission.wrap(InternalProtocolNegotiators.serverPlaintext()))
+                .intercept(new RaftRestartInterceptor(gate))
                 .intercept(new RaftRecipientInterceptor(RaftGroupMapper.peerId(self)))
                 .intercept(admission);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
@@ -139,8 +154,8 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     /**
-     * Starts the voter and returns once it listens; there need not be a leader yet. Opens the store, so it may block
-     * for a while. Where this broker's directory is not among the founders, it has no vote until a controller adds it,
+     * Starts the voter and returns once it listens; there need not be a leader yet. Verifies and repairs its files,
+     * so it may block for a while. Where this broker's directory is not among the founders, it has no vote until a controller adds it,
      * which its own log remembers from then on.
      *
      * @param formation the founding voters, from {@link QuorumFormation} or from the directory
@@ -149,19 +164,43 @@ public final class MetadataQuorum implements AutoCloseable {
             QuorumConfig config, QuorumDirectory directory, List<Voter> formation, Listeners listeners)
             throws IOException {
         directory.form(formation);
-        RaftLogRecovery.cutTornEntry(directory.raftDir());
-        MetadataQuorum quorum = new MetadataQuorum(config, directory, Voter.sorted(formation), listeners);
+        VoterFiles files = directory.files();
+        VoterRestartGate.Doubt doubt = directory.hasVoted() || Files.exists(files.vote())
+                ? VoterRecovery.recover(files, new Voter(config.self(), directory.directoryId()), formation)
+                : VoterRestartGate.Doubt.NONE;
+        MetadataQuorum quorum = new MetadataQuorum(config, directory, Voter.sorted(formation), doubt, listeners);
         try {
             quorum.server.start();
         } catch (IOException | RuntimeException failed) {
             quorum.close();
-            throw RaftLogRecovery.damage(
-                            config.dir(), directory.raftDir(), config.self().broker())
-                    .orElse(new IOException("the Raft server cannot start: " + failed.getMessage(), failed));
+            throw new IOException("the Raft server cannot start: " + failed.getMessage(), failed);
         }
         directory.markVoted();
+        quorum.gate.start(() -> forgetLoss(files));
+        quorum.monitor.start(config.timings().snapshotPeriodMs());
         quorum.leadership.start(quorum.earlyElection::connectFollowers);
         return quorum;
+    }
+
+    private static void forgetLoss(VoterFiles files) {
+        try {
+            if (Files.deleteIfExists(files.lossMark())) {
+                LOG.info("the other voters have refilled this voter's metadata log, and it votes again");
+            }
+        } catch (IOException failed) {
+            LOG.warn("cannot delete {}: {}", files.lossMark(), failed.toString());
+        }
+    }
+
+    private void damaged(IOException damage) {
+        if (!isClosed && !isDamaged.getAndSet(true)) {
+            LOG.warn("{}. This voter hands over, and restarts to repair its files", damage.getMessage());
+            // Ratis may hold a lock that the transfer needs.
+            Thread.ofVirtual().name("metadata-damage").start(() -> {
+                var unused = transferLeadership(LOG_FAILED_TRANSFER_MS)
+                        .whenComplete((done, failure) -> listeners.leadership().damaged());
+            });
+        }
     }
 
     private void leadershipChanged() {
@@ -174,6 +213,11 @@ public final class MetadataQuorum implements AutoCloseable {
         @Override
         public void broken(Throwable cause) {
             listeners.fatal().accept(cause);
+        }
+
+        @Override
+        public void damaged(IOException damage) {
+            MetadataQuorum.this.damaged(damage);
         }
 
         @Override
@@ -210,6 +254,31 @@ public final class MetadataQuorum implements AutoCloseable {
     /** The leader as far as this voter knows. */
     public Optional<BrokerId> leader() {
         return Optional.ofNullable(raft().leaderId()).map(RaftGroupMapper::brokerOf);
+    }
+
+    /** Returns the digest of this voter's image after a recent entry; empty before it has applied one. */
+    public Optional<ImageDigest> digest() {
+        return monitor.digest();
+    }
+
+    /** Compares another voter's image with the controller's. */
+    public ImageDigest.Comparison compare(ImageDigest other) {
+        return monitor.compare(other);
+    }
+
+    /** Returns why this restarted voter takes no part in elections yet; empty if it waits for no other voter. */
+    public String waitReason() {
+        return gate.waitReason();
+    }
+
+    /** Returns true once this voter's log has all that it may have acknowledged before its restart. */
+    boolean hasConfirmedLog() {
+        return gate.isOpen();
+    }
+
+    /** Returns true if the store has entries that were replaced in the log, so that it would ignore new ones. */
+    boolean isAheadOfItsLog() {
+        return stateMachine.mark().index() > raft().lastEntry().getIndex();
     }
 
     RaftServerView raft() {
@@ -437,8 +506,11 @@ public final class MetadataQuorum implements AutoCloseable {
         isClosed = true;
         stateMachine.expectClose();
         earlyElection.close();
+        gate.close();
+        monitor.close();
         leadership.close();
         server.close();
+        RaftCandidacyInterceptor.unregister(RaftGroupMapper.peerId(self), gate);
         submitter.shutdownNow();
     }
 }

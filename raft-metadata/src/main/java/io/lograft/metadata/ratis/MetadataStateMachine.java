@@ -4,6 +4,7 @@ import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataFormatException;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -42,8 +44,8 @@ import org.apache.ratis.util.LifeCycle;
  * the same state, because a decision depends only on the command and the image.
  *
  * <p>After a crash, Ratis (the Raft library) replays from the last checkpoint, and entries that the store already has
- * are ignored. Any failure means that the state is corrupt or cannot be stored. A failed entry is never skipped:
- * nothing more is applied, and the fatal handler ends the process.
+ * are ignored. A failed entry is never skipped: nothing more is applied. If the store is damaged, it is written again
+ * from the image when the voter closes. After any other failure, the fatal handler ends the process.
  *
  * <p>Ratis calls {@code apply…} and {@code takeSnapshot} on its apply thread, but {@code pause} on a network thread, so
  * the store needs a lock.
@@ -58,6 +60,9 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** The state is corrupt or cannot be kept. */
         void broken(Throwable cause);
 
+        /** A file is damaged, which a restart of the voter repairs. */
+        void damaged(IOException damage);
+
         /** The log takes no more entries. */
         void logFailed(Throwable cause);
 
@@ -65,17 +70,25 @@ final class MetadataStateMachine extends BaseStateMachine {
         void stopped();
     }
 
+    /** The state after an entry at which the voters compare their images. */
+    record Mark(long term, long index, ClusterImage image) {}
+
     private final Path storeDir;
     private final MetadataCommitListener listener;
     private final Runnable leadershipChanged;
     private final FailureListener failures;
-    private final RaftSnapshotStorage checkpoints = new RaftSnapshotStorage();
+    private final RaftSnapshotStorage checkpoints = new RaftSnapshotStorage(this::checkpointDamaged);
     private final Object lock = new Object();
     /** Null while paused or closed. Guarded by {@code lock}. */
     private MetadataStore store;
 
     private volatile ClusterImage image = ClusterImage.empty();
+    private volatile Mark mark;
+    /** The last entry with a configuration that Ratis has announced. */
+    private volatile LogEntryProto configuration = LogEntryProto.getDefaultInstance();
+
     private volatile boolean isBroken;
+    private volatile boolean isDamaged;
     private volatile boolean isClosing;
     private volatile boolean isStopped;
 
@@ -92,10 +105,22 @@ final class MetadataStateMachine extends BaseStateMachine {
         return image;
     }
 
+    /** Returns the state after the last no-op or configuration, or else the one that was loaded. */
+    Mark mark() {
+        return mark;
+    }
+
     /** Index of the newest checkpoint, -1 for none. */
     long checkpointIndex() {
-        TermIndex latest = checkpoints.latestPosition();
-        return latest == null ? -1 : latest.getIndex();
+        return checkpoints.latest().map(CheckpointFolder::index).orElse(-1L);
+    }
+
+    /** Reads the newest checkpoint, whose table files the store shares, and reports its damage. Any thread. */
+    void verifyCheckpoint() throws IOException {
+        Optional<CheckpointFolder> latest = checkpoints.latest();
+        if (latest.isPresent()) {
+            checkpoints.verify(latest.get());
+        }
     }
 
     @Override
@@ -107,72 +132,19 @@ final class MetadataStateMachine extends BaseStateMachine {
         });
     }
 
-    /** Opens the store, replaced by the newest checkpoint where that is ahead, and makes the image from it. */
+    /** Opens the store, which {@link VoterRecovery} has made no older than the newest checkpoint, and loads the image. */
     private void open() throws IOException {
-        TermIndex checkpoint;
         synchronized (lock) {
-            store = openStore(checkpoints.latestPosition());
-            checkpoint = requireCheckpoint();
-            if (checkpoint != null && store.position().index() < checkpoint.getIndex()) {
-                store.close();
-                store = null;
-                checkpoints.restoreLatest(storeDir);
-                store = MetadataStore.open(storeDir);
-            }
-            image = requireKnown(load(store));
+            store = MetadataStore.open(storeDir);
+            image = requireKnown(imageOf(store.position(), store.records()));
+            mark = new Mark(store.position().term(), store.position().index(), image);
         }
         // Ratis replays from the checkpoint on; entries that the store already has are skipped then.
-        setLastAppliedTermIndex(checkpoint == null ? TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX) : checkpoint);
+        setLastAppliedTermIndex(checkpoints
+                .latest()
+                .map(checkpoint -> TermIndex.valueOf(checkpoint.term(), checkpoint.index()))
+                .orElse(TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX)));
         listener.onImage(image);
-    }
-
-    /**
-     * Opens the store. If a power loss has damaged it, it is recreated from the newest checkpoint, or empty if there is
-     * none. The Raft log has all later entries.
-     */
-    private MetadataStore openStore(TermIndex checkpoint) throws IOException {
-        try {
-            return MetadataStore.open(storeDir);
-        } catch (IOException damaged) {
-            if (checkpoint != null) {
-                LOG.warn(
-                        "{}; it is rebuilt from the checkpoint at index {}",
-                        damaged.getMessage(),
-                        checkpoint.getIndex());
-                checkpoints.restoreLatest(storeDir);
-            } else if (checkpoints.firstLogIndex() == 0) {
-                LOG.warn("{}; it is rebuilt from the Raft log", damaged.getMessage());
-                RaftSnapshotStorage.deleteTree(storeDir);
-            } else {
-                throw incomplete(damaged.getMessage(), damaged);
-            }
-            return MetadataStore.open(storeDir);
-        }
-    }
-
-    /**
-     * The newest checkpoint; null where the Raft log has everything. Ratis moves the checkpoints away before it puts
-     * one of another voter in their place: where the process ended in between, the store has entries that the log
-     * lacks.
-     */
-    private TermIndex requireCheckpoint() throws IOException {
-        long firstLogIndex = checkpoints.firstLogIndex();
-        if (checkpoints.latestPosition() == null && firstLogIndex > 0) {
-            if (store.position().index() + 1 < firstLogIndex) {
-                throw incomplete(
-                        storeDir + " ends at index " + store.position().index() + ", and the Raft log begins at "
-                                + firstLogIndex,
-                        null);
-            }
-            checkpoints.create(store);
-        }
-        return checkpoints.latestPosition();
-    }
-
-    private IOException incomplete(String what, IOException cause) {
-        return new IOException(
-                what + ". " + QuorumFormation.restartAdvice(RaftGroupMapper.brokerOf(getId()), storeDir.getParent()),
-                cause);
     }
 
     /** A voter of an earlier build must not decide commands of a later version. */
@@ -185,16 +157,15 @@ final class MetadataStateMachine extends BaseStateMachine {
         return image;
     }
 
-    static ClusterImage load(MetadataStore store) throws IOException {
-        long index = store.position().imageIndex();
-        if (index == 0) {
-            return ClusterImage.empty();
-        }
-        List<MetadataRecord> records = new ArrayList<>();
-        for (byte[] value : store.records()) {
-            records.add(MetadataRecordCodec.fromBytes(value));
-        }
-        return ClusterImage.empty().apply(index, records);
+    static ClusterImage imageOf(MetadataStore.Position position, List<byte[]> values) {
+        return position.imageIndex() == 0
+                ? ClusterImage.empty()
+                : ClusterImage.empty()
+                        .apply(
+                                position.imageIndex(),
+                                values.stream()
+                                        .map(MetadataRecordCodec::fromBytes)
+                                        .toList());
     }
 
     @Override
@@ -210,7 +181,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         } catch (IOException | RuntimeException e) {
             IllegalStateException broken = new IllegalStateException(
                     "cannot apply metadata entry " + entry.getIndex() + " of term " + entry.getTerm(), e);
-            stop(broken);
+            stop(e instanceof DamagedStoreException ? e : broken);
             return CompletableFuture.failedFuture(broken);
         }
     }
@@ -228,8 +199,8 @@ final class MetadataStateMachine extends BaseStateMachine {
             if (store == null || at.getIndex() <= store.position().index()) {
                 return Message.EMPTY;
             }
-            decision = MetadataCommandDispatcher.decide(
-                    before, at.getIndex(), MetadataCommandCodec.fromBytes(commandBytes));
+            MetadataCommand command = MetadataCommandCodec.fromBytes(commandBytes);
+            decision = MetadataCommandDispatcher.decide(before, at.getIndex(), command);
             after = decision.records().isEmpty()
                     ? before
                     : requireKnown(before.apply(at.getIndex(), decision.records()));
@@ -237,11 +208,36 @@ final class MetadataStateMachine extends BaseStateMachine {
                     new MetadataStore.Position(at.getTerm(), at.getIndex(), after.index()),
                     changes(decision.records()));
             image = after;
+            if (command instanceof MetadataCommand.NoOp) {
+                mark = new Mark(at.getTerm(), at.getIndex(), after);
+            }
         }
         if (!decision.records().isEmpty()) {
             listener.onCommitted(at.getIndex(), before.index(), decision.records(), after);
         }
         return encode(decision.reply());
+    }
+
+    /** Applies an entry that is internal to Ratis. */
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        LogEntryProto announced = configuration;
+        synchronized (lock) {
+            try {
+                if (!isBroken && store != null && index > store.position().index()) {
+                    store.write(
+                            new MetadataStore.Position(term, index, image.index()),
+                            List.of(),
+                            announced.getIndex() == index && announced.hasConfigurationEntry()
+                                    ? announced.toByteString()
+                                    : store.header().configuration());
+                    mark = new Mark(term, index, image);
+                }
+            } catch (IOException failed) {
+                stop(failed);
+            }
+        }
+        super.notifyTermIndexUpdated(term, index);
     }
 
     static List<MetadataStore.Change> changes(List<MetadataRecord> records) {
@@ -275,16 +271,16 @@ final class MetadataStateMachine extends BaseStateMachine {
             // While old entries are replayed the store is ahead of the index that Ratis counts as applied.
             if (isBroken
                     || store == null
-                    || applied.getIndex() < store.position().index()
+                    || applied.getIndex() != store.position().index()
                     || applied.getIndex() <= 0) {
                 return RaftLog.INVALID_LOG_INDEX;
             }
-            // Entries of Ratis' own do not reach applyTransaction; the checkpoint covers them, too.
-            if (applied.getIndex() > store.position().index()) {
-                long imageIndex = store.position().imageIndex();
-                store.write(new MetadataStore.Position(applied.getTerm(), applied.getIndex(), imageIndex), List.of());
+            try {
+                checkpoints.create(store);
+            } catch (DamagedStoreException damaged) {
+                stop(damaged);
+                throw damaged;
             }
-            checkpoints.create(store);
         }
         return applied.getIndex();
     }
@@ -298,7 +294,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            checkpoints.forceReceived();
+            checkpoints.acceptReceived();
+        } catch (DamagedStoreException damaged) {
+            LOG.warn("the controller has sent a damaged checkpoint, which is ignored: {}", damaged.getMessage());
+            throw new UncheckedIOException(damaged);
         } catch (IOException notDurable) {
             stop(notDurable);
             throw new UncheckedIOException("a checkpoint of another voter cannot be kept", notDurable);
@@ -311,6 +310,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         checkpoints.refresh();
+        checkpoints.latest().orElseThrow().restoreTo(storeDir);
         open();
         getLifeCycle().startAndTransition(() -> LOG.info("{}: continues from {}", getId(), image));
     }
@@ -324,9 +324,27 @@ final class MetadataStateMachine extends BaseStateMachine {
     private void closeStore() {
         synchronized (lock) {
             if (store != null) {
+                MetadataStore.Header header = store.header();
                 store.close();
                 store = null;
+                if (isDamaged && header.position().index() >= 0) {
+                    rewriteStore(header);
+                }
             }
+        }
+    }
+
+    /** The image in memory is intact, and may be the only copy of the newest entries that is within reach. */
+    private void rewriteStore(MetadataStore.Header header) {
+        Path temporary = storeDir.resolveSibling("restoring-" + storeDir.getFileName());
+        try {
+            VoterFiles.deleteTree(temporary);
+            try (MetadataStore fresh = MetadataStore.open(temporary)) {
+                fresh.write(header.position(), changes(image.toRecords()), header.configuration());
+            }
+            VoterFiles.replaceFolder(storeDir, temporary);
+        } catch (IOException failed) {
+            LOG.warn("cannot write the metadata store again, so the other voters must refill it", failed);
         }
     }
 
@@ -335,10 +353,25 @@ final class MetadataStateMachine extends BaseStateMachine {
         isClosing = true;
     }
 
-    private void stop(Throwable broken) {
-        if (!isBroken && !isClosing) {
-            isBroken = true;
-            failures.broken(broken);
+    /** While the store is closed, a checkpoint of another voter is replacing this voter's. */
+    private void checkpointDamaged(DamagedStoreException damage) {
+        synchronized (lock) {
+            if (store != null) {
+                stop(damage);
+            }
+        }
+    }
+
+    private void stop(Throwable failure) {
+        if (isBroken || isClosing) {
+            return;
+        }
+        isBroken = true;
+        if (failure instanceof DamagedStoreException damage) {
+            isDamaged = true;
+            failures.damaged(damage);
+        } else {
+            failures.broken(failure);
         }
     }
 
@@ -359,6 +392,11 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long at, long index, RaftConfigurationProto members) {
+        configuration = LogEntryProto.newBuilder()
+                .setTerm(at)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build();
         leadershipChanged.run();
     }
 

@@ -1,7 +1,6 @@
 package io.lograft.metadata.ratis;
 
 import io.lograft.model.BrokerId;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -113,12 +112,6 @@ public final class QuorumFormation {
         }
         return new Outcome.Outside("broker " + broker + " is not one of the voters, says voter " + reporter
                 + "; to make it one: lograft metadata add-voter " + broker);
-    }
-
-    /** The operator's instructions for a voter whose directory is damaged. */
-    static String restartAdvice(BrokerId broker, Path metadataDir) {
-        return "Move " + metadataDir + " away and start the broker again; it continues without a vote. "
-                + replacementAdvice(broker);
     }
 
     /** The operator's instructions for a voter that has lost its directory. */

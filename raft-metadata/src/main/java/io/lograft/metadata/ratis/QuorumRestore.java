@@ -7,11 +7,9 @@ import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import java.util.Optional;
 
 /**
  * Recovers from the loss of the metadata quorum, by creating a new single-voter quorum from the old metadata. It works
@@ -23,46 +21,46 @@ public final class QuorumRestore {
     private QuorumRestore() {}
 
     /**
-     * Returns all metadata that a voter has: its store plus the later entries of its log, which a majority may have
-     * committed.
+     * Returns the metadata that a voter would start with, and those of its later entries, which a majority may have
+     * committed. Returns empty if its directory has none.
      */
-    public static MetadataBackup salvage(QuorumConfig config) throws IOException {
-        if (!QuorumDirectory.isPresent(config.dir())) {
-            throw nothingIn(config);
+    public static Optional<MetadataBackup> salvage(QuorumConfig config) throws IOException {
+        Optional<VoterFiles> files = VoterFiles.findIn(config.dir());
+        if (files.isEmpty()) {
+            return Optional.empty();
         }
-        QuorumDirectory directory =
-                QuorumDirectory.open(config.dir(), config.self().broker());
-        RaftLogRecovery.cutTornEntry(directory.raftDir());
-        Map<Long, LogEntryProto> entries = new HashMap<>();
+        VoterSurvey survey = VoterSurvey.of(files.get());
+        VoterRecoveryPlan plan = VoterRecoveryPlan.of(survey);
         long timeMs = Files.getLastModifiedTime(config.dir()).toMillis();
-        for (Path file : RaftLogRecovery.files(directory.raftDir())) {
-            timeMs = Math.max(timeMs, Files.getLastModifiedTime(file).toMillis());
-            RaftLogAndStoreReader.readEntries(file.toString(), entry -> entries.put(entry.getIndex(), entry));
+        for (RaftLogFile file : survey.log()) {
+            timeMs = Math.max(timeMs, Files.getLastModifiedTime(file.path()).toMillis());
         }
-        try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
-            ClusterImage image = MetadataStateMachine.load(store);
-            for (long index = store.position().index() + 1; entries.containsKey(index); index++) {
-                if (entries.get(index).hasStateMachineLogEntry()) {
+        try {
+            List<byte[]> values = new ArrayList<>();
+            if (plan.base().imageIndex() > 0) {
+                MetadataStore.read(
+                        plan.isBaseInStore()
+                                ? files.get().store()
+                                : survey.checkpoint().orElseThrow().folder().path(),
+                        values::add);
+            }
+            ClusterImage image = MetadataStateMachine.imageOf(plan.base(), values);
+            for (RaftLogFile.Entry entry : plan.entries()) {
+                if (entry.proto().hasStateMachineLogEntry()) {
                     MetadataCommand command =
-                            MetadataCommandCodec.fromBytes(MetadataStateMachine.commandBytes(entries.get(index)));
+                            MetadataCommandCodec.fromBytes(MetadataStateMachine.commandBytes(entry.proto()));
                     image = image.apply(
-                            index,
-                            MetadataCommandDispatcher.decide(image, index, command)
+                            entry.index(),
+                            MetadataCommandDispatcher.decide(image, entry.index(), command)
                                     .records());
                 }
             }
-            if (image.clusterId().isEmpty()) {
-                throw nothingIn(config);
-            }
-            return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
+            return image.clusterId().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs));
         } catch (UnknownMetadataFormatException later) {
             throw new IOException(config.dir() + ": " + later.getMessage(), later);
         }
-    }
-
-    private static IOException nothingIn(QuorumConfig config) {
-        return new IOException(
-                config.dir() + " has no metadata; use another voter, or a backup with \"lograft metadata restore\"");
     }
 
     /**
@@ -74,18 +72,16 @@ public final class QuorumRestore {
         QuorumDirectory directory =
                 QuorumDirectory.open(config.dir(), config.self().broker()).renew("before-" + image.index());
         List<Voter> alone = List.of(new Voter(config.self(), directory.directoryId()));
-        Path group = directory.raftDir().resolve(directory.groupOf(alone).toString());
-        MetadataStore.Position position = new MetadataStore.Position(TERM, image.index(), image.index());
-        try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
-            store.write(position, MetadataStateMachine.changes(image.toRecords()));
-            store.checkpoint(
-                    Files.createDirectories(group.resolve("sm")).resolve(RaftSnapshotStorage.nameOf(position)));
+        VoterFiles files = new VoterFiles(config.dir(), directory.groupOf(alone));
+        try (MetadataStore store = MetadataStore.open(files.store())) {
+            store.write(
+                    new MetadataStore.Position(TERM, image.index(), image.index()),
+                    MetadataStateMachine.changes(image.toRecords()));
+            CheckpointFolder.create(store, files.checkpoints());
         }
         // Ratis resumes from a checkpoint only if the directory records a term.
-        Files.writeString(
-                Files.createDirectories(group.resolve("current")).resolve("raft-meta"),
-                "term=" + TERM + "\nvotedFor=\n");
-        RaftSnapshotStorage.forceTree(config.dir());
+        files.writeTerm(TERM);
+        VoterFiles.forceTree(config.dir());
         directory.form(alone);
     }
 }

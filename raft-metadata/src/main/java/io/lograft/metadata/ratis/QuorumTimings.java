@@ -11,6 +11,7 @@ package io.lograft.metadata.ratis;
  * @param submitTimeoutMs after this, a submitted command's outcome is reported as unknown
  * @param noOpPeriodMs how often a leader writes a no-op, so that a gap in an idle follower's log is found and repaired
  * @param snapshotPeriodMs how often a checkpoint is created, even if there were few commands
+ * @param restartWaitMs how long a restarted voter waits for another voter that does not answer
  */
 public record QuorumTimings(
         int electionMinMs,
@@ -19,9 +20,33 @@ public record QuorumTimings(
         int firstElectionMaxMs,
         int submitTimeoutMs,
         int noOpPeriodMs,
-        int snapshotPeriodMs) {
+        int snapshotPeriodMs,
+        long restartWaitMs) {
+    /** The default of {@link #restartWaitMs}. */
+    private static final long RESTART_WAIT_MS = 10_000;
+
     /** The leader asks each voter at least this often, which leaves the voter as much time to respond. */
     private static final int CONTACT_PERIOD_MS_MAX = (int) (QuorumStatus.SILENT_MS_MAX / 2);
+
+    /** Creates timings with the default wait after a restart. */
+    public QuorumTimings(
+            int electionMinMs,
+            int electionMaxMs,
+            int firstElectionMinMs,
+            int firstElectionMaxMs,
+            int submitTimeoutMs,
+            int noOpPeriodMs,
+            int snapshotPeriodMs) {
+        this(
+                electionMinMs,
+                electionMaxMs,
+                firstElectionMinMs,
+                firstElectionMaxMs,
+                submitTimeoutMs,
+                noOpPeriodMs,
+                snapshotPeriodMs,
+                RESTART_WAIT_MS);
+    }
 
     /**
      * A quorum of one has no other voter to wait for when it starts. Its election timeout matters once it has grown,
@@ -53,6 +78,20 @@ public record QuorumTimings(
                 firstElectionMaxMs,
                 submitTimeoutMs,
                 minMs / 2 > CONTACT_PERIOD_MS_MAX ? CONTACT_PERIOD_MS_MAX : noOpPeriodMs,
-                snapshotPeriodMs);
+                snapshotPeriodMs,
+                restartWaitMs);
+    }
+
+    /** Returns these timings with another wait after a restart. */
+    public QuorumTimings withRestartWait(long waitMs) {
+        return new QuorumTimings(
+                electionMinMs,
+                electionMaxMs,
+                firstElectionMinMs,
+                firstElectionMaxMs,
+                submitTimeoutMs,
+                noOpPeriodMs,
+                snapshotPeriodMs,
+                waitMs);
     }
 }

@@ -36,14 +36,12 @@ record RaftElectionClient(RaftServerView raft, RaftPeerId leader, long term) {
         return requestPreVote(voter, lastEntry());
     }
 
-    /** Opens the connection, by a request for a pre-vote that is refused because it names an empty log. */
-    void connect(RaftPeerId voter) throws IOException {
-        requestPreVote(voter, TermIndex.INITIAL_VALUE.toProto());
-    }
-
-    /** Returns a voter's current term, by the same request as {@link #connect}. The voter writes nothing for it. */
-    long termOf(RaftPeerId voter) throws IOException {
-        return requestPreVote(voter, TermIndex.INITIAL_VALUE.toProto()).getTerm();
+    /**
+     * Asks a voter for its term and last entry, by a request for a pre-vote that is refused because it names an empty
+     * log. The voter writes nothing for it.
+     */
+    RequestVoteReplyProto probe(RaftPeerId voter) throws IOException {
+        return requestPreVote(voter, TermIndex.INITIAL_VALUE.toProto());
     }
 
     private RequestVoteReplyProto requestPreVote(RaftPeerId voter, TermIndexProto lastEntry) throws IOException {

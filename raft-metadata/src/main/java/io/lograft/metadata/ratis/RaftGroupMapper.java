@@ -6,12 +6,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Maps voters to Ratis peers and back, and derives the Raft group id and the cluster id. The group id is a hash of the
@@ -70,6 +75,18 @@ final class RaftGroupMapper {
         String id = peer.getId().toString();
         return new Voter(
                 new VoterAddress(brokerOf(peer.getId()), host, raftPort, grpcPort), id.substring(id.indexOf('-') + 1));
+    }
+
+    /** Reads the voters from a serialized configuration entry of the Raft log; empty if the bytes are none. */
+    static Optional<List<Voter>> votersIn(ByteString entry) {
+        try {
+            List<Voter> voters = LogEntryProto.parseFrom(entry).getConfigurationEntry().getPeersList().stream()
+                    .map(peer -> voterOf(ProtoUtils.toRaftPeer(peer)))
+                    .toList();
+            return voters.isEmpty() ? Optional.empty() : Optional.of(voters);
+        } catch (InvalidProtocolBufferException | IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return Optional.empty();
+        }
     }
 
     private static int portOf(String address) {

@@ -2,7 +2,7 @@ package io.lograft.metadata.ratis;
 
 /**
  * Is notified when this voter becomes or stops being the controller, and when the set of voters changes. Gains and
- * losses of leadership strictly alternate. All methods except {@link #serverStopped} are called on one thread. None may
+ * losses of leadership strictly alternate. All methods except {@link #serverStopped} and {@link #damaged} are called on one thread. None may
  * block.
  */
 public interface RaftLeadershipListener {
@@ -24,4 +24,10 @@ public interface RaftLeadershipListener {
      * paused for too long. Called at most once, on any thread.
      */
     void serverStopped();
+
+    /**
+     * Called when a file of this voter is damaged, after it has handed over the leadership. The listener is to close
+     * the quorum and start it again, which repairs the files. Called at most once, on any thread.
+     */
+    void damaged();
 }

@@ -152,6 +152,11 @@ final class RaftLeadershipMonitor implements AutoCloseable {
     }
 
     private void becomeController(long termNow) {
+        if (quorum.isAheadOfItsLog()) {
+            LOG.error("handing over: this voter has applied entries that the log of the quorum does not have");
+            var unused = quorum.transferLeadership(TRANSFER_TIMEOUT_MS);
+            return;
+        }
         if (quorum.image().clusterId().isEmpty()) {
             formCluster();
             return;

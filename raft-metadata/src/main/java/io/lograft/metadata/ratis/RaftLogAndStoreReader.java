@@ -6,7 +6,6 @@ import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -17,12 +16,6 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.Logger;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Reads a voter's Raft log and RocksDB store directly from disk. It takes no locks and writes nothing, so the voter may
@@ -32,7 +25,7 @@ public final class RaftLogAndStoreReader {
     private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf("64MB");
 
     /** Prefix of the file that the voter appends to; others are named after their first and last index. */
-    private static final String OPEN_PREFIX = "log_inprogress_";
+    static final String OPEN_PREFIX = "log_inprogress_";
 
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_)?([0-9]{1,18})(?:-[0-9]{1,18})?");
 
@@ -85,10 +78,6 @@ public final class RaftLogAndStoreReader {
      * @throws IOException at the first entry that is damaged or cut
      */
     public static void readRaftLog(String path, Consumer<RaftEntry> consumer) throws IOException {
-        readEntries(path, entry -> consumer.accept(decode(entry)));
-    }
-
-    static void readEntries(String path, Consumer<LogEntryProto> consumer) throws IOException {
         // Ratis deletes an open file that is still empty as soon as it is asked about its name.
         if (Files.size(Path.of(path)) == 0) {
             return;
@@ -104,7 +93,7 @@ public final class RaftLogAndStoreReader {
                     ENTRY_BYTES_MAX,
                     CorruptionPolicy.EXCEPTION,
                     null,
-                    consumer);
+                    entry -> consumer.accept(decode(entry)));
         } catch (IllegalStateException outOfOrder) {
             throw new IOException(path + ": " + outOfOrder.getMessage(), outOfOrder);
         }
@@ -143,27 +132,10 @@ public final class RaftLogAndStoreReader {
 
     /** Hands out all records of a store or checkpoint in the order of their keys. */
     public static StorePosition readStore(String directory, Consumer<StoredRecord> consumer) throws IOException {
-        RocksDB.loadLibrary();
-        try (Options options = new Options().setInfoLogLevel(InfoLogLevel.FATAL_LEVEL);
-                Logger silent = new SilentLogger(options)) {
-            // Without a logger of ours RocksDB would begin a log file in a directory that is not ours.
-            options.setLogger(silent);
-            try (RocksDB store = RocksDB.openReadOnly(options, directory);
-                    RocksIterator iterator = store.newIterator()) {
-                for (iterator.seek(new byte[] {MetadataStore.RECORD}); iterator.isValid(); iterator.next()) {
-                    consumer.accept(decode(iterator.value()));
-                }
-                iterator.status();
-                byte[] position = store.get(MetadataStore.POSITION);
-                return position == null ? new StorePosition(0, -1, 0) : position(ByteBuffer.wrap(position));
-            }
-        } catch (RocksDBException e) {
-            throw new IOException("cannot read the metadata store in " + directory + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static StorePosition position(ByteBuffer bytes) {
-        return new StorePosition(bytes.getLong(), bytes.getLong(), bytes.getLong());
+        MetadataStore.Position position = MetadataStore.read(
+                        Path.of(directory), value -> consumer.accept(decode(value)))
+                .position();
+        return new StorePosition(position.term(), position.index(), position.imageIndex());
     }
 
     private static StoredRecord decode(byte[] value) {
@@ -172,17 +144,6 @@ public final class RaftLogAndStoreReader {
             return new StoredRecord(metadata.getClass().getSimpleName(), metadata.toString());
         } catch (UnknownMetadataFormatException unknown) {
             return new StoredRecord("unknown", unknown.getMessage());
-        }
-    }
-
-    private static final class SilentLogger extends Logger {
-        SilentLogger(Options options) {
-            super(options.infoLogLevel());
-        }
-
-        @Override
-        protected void log(InfoLogLevel level, String message) {
-            // RocksDB's own log is of no use to the reader.
         }
     }
 }

@@ -7,13 +7,10 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Rejects Raft requests that are addressed to another voter of the metadata quorum. Such requests arrive when the other
@@ -25,32 +22,14 @@ record RaftRecipientInterceptor(RaftPeerId self) implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            private boolean isRefused;
-
-            @Override
-            public void onMessage(Q message) {
-                if (isRefused) {
-                    return;
-                }
-                ByteString recipient =
-                        headerOf(message).map(RaftRpcRequestProto::getReplyId).orElse(self.toByteString());
-                if (recipient.equals(self.toByteString())) {
-                    super.onMessage(message);
-                } else {
-                    isRefused = true;
-                    String why = "the address of voter " + recipient.toStringUtf8() + " leads to voter " + self;
-                    call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
-                }
-            }
-
-            @Override
-            public void onHalfClose() {
-                if (!isRefused) {
-                    super.onHalfClose();
-                }
-            }
-        };
+        return new RaftRequestFilter<>(
+                call,
+                next.startCall(call, headers),
+                request -> headerOf(request)
+                        .map(RaftRpcRequestProto::getReplyId)
+                        .filter(recipient -> !recipient.equals(self.toByteString()))
+                        .map(recipient ->
+                                "the address of voter " + recipient.toStringUtf8() + " leads to voter " + self));
     }
 
     private static Optional<RaftRpcRequestProto> headerOf(Object message) {

@@ -81,6 +81,22 @@ record RaftServerView(
                 .orElse(TermIndex.INITIAL_VALUE);
     }
 
+    /** Returns the index of the first entry of the log, or -1 if that is empty. */
+    long firstIndex() {
+        return division().getRaftLog().getStartIndex();
+    }
+
+    /** Returns true if this server leads, and an entry of its term or an earlier one is certainly not in its log. */
+    boolean lacksAsLeader(long term, long index) {
+        long ownTerm = term();
+        boolean leads = isLeader();
+        boolean isAbsent = index > lastEntry().getIndex()
+                || Optional.ofNullable(division().getRaftLog().getTermIndex(index))
+                        .filter(own -> own.getTerm() != term)
+                        .isPresent();
+        return leads && term <= ownTerm && isAbsent && term() == ownTerm;
+    }
+
     /** Returns true while the Raft log has entries that are not on this server's disk yet. */
     boolean isWriting() {
         RaftLog log = division().getRaftLog();

@@ -83,7 +83,7 @@ final class RaftTermConfirmationRuntime {
         RaftServerView view = raft.get();
         RaftElectionClient client = new RaftElectionClient(view, view.server().getId(), question.term());
         try {
-            return client.termOf(RaftPeerId.valueOf(question.voter())) == question.term();
+            return client.probe(RaftPeerId.valueOf(question.voter())).getTerm() == question.term();
         } catch (IOException | RuntimeException failed) {
             // The leader's appends use the same connection, and Ratis renews it for them.
             LOG.debug("voter {} did not report its term", question.voter(), failed);

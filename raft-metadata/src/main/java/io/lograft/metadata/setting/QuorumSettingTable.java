@@ -48,6 +48,14 @@ public final class QuorumSettingTable {
             .described("The longest time that a voter waits for the Raft leader before it starts an election. The"
                     + " default is 800, or twice the shortest time if that is more.");
 
+    public static final Setting<Integer> RESTART_WAIT = ROWS.broker(
+                    "metadata.election.wait.ms", ints(0, Integer.MAX_VALUE))
+            .byDefault(10_000)
+            .described(
+                    "A restarted voter compares its log with those of the other voters before it votes, in case its"
+                            + " disk has lost entries unnoticed. It waits this long for a voter that does not answer. A longer"
+                            + " wait is safer, and leaves the cluster without a controller for longer if a voter does not return.");
+
     public static final Setting<Integer> SNAPSHOT_ENTRIES = ROWS.broker(
                     "metadata.log.max.entries.between.snapshots", ints(100, 1_000_000))
             .byDefault(20_000)

@@ -3,6 +3,7 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedSettingValues.anyOf;
 import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.ratio;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
@@ -63,6 +64,20 @@ public final class RetentionSettingTable {
                     "If true, the cluster deletes nothing by itself: retention, compaction, the expiry of offsets and"
                             + " the clean-up of remote storage wait. It applies to all brokers. A restore of the metadata sets"
                             + " it, and lograft metadata resume-deletions removes it.");
+
+    public static final Setting<String> UNCONFIRMED_METADATA = ROWS.broker("metadata.unconfirmed", text("INDEX:DIGEST"))
+            .changes(ONLY_AT_RUN_TIME)
+            .described("The cluster sets this together with deletions.paused while its metadata may be older than its"
+                    + " logs, as after a restore. Groups and queues take no members then, and no topic is created"
+                    + " automatically. It ends when the brokers have found nothing newer, or with lograft metadata"
+                    + " resume-deletions.");
+
+    public static final Setting<Duration> UNCLAIMED_RETENTION = ROWS.broker(
+                    "log.unclaimed.retention.ms", millis(0, Long.MAX_VALUE))
+            .byDefault(DAY_MS)
+            .described("How long a broker keeps a log that the metadata does not list, if it has not seen the change"
+                    + " that removed it. That happens if a topic is deleted or moved while the broker is down, or if"
+                    + " the metadata is wrong.");
 
     public static final Setting<Boolean> CLEANER_ENABLED = ROWS.broker("log.cleaner.enable", flag())
             .byDefault(true)

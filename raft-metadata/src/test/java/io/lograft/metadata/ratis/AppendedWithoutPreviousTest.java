@@ -74,7 +74,9 @@ final class AppendedWithoutPreviousTest {
                 store.write(new MetadataStore.Position(4, 0, 0), List.of());
                 store.checkpoint(stateMachineDir.resolve("ckpt.4_0"));
             }
-            voters.start(3);
+            MetadataQuorum restarted =
+                    voters.start(3, voters.config(3).timings().withRestartWait(0));
+            TestVoters.await("the end of the wait", restarted::hasConfirmedLog);
             try (ScriptedLeader next = new ScriptedLeader(voters)) {
                 AppendEntriesReplyProto reply = next.send(1, 5, 1, next.entry(3, 0), next.entry(5, 1));
                 assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);

@@ -92,6 +92,7 @@ final class MetadataQuorumTest {
             Path shared = Files.move(voters.dir(1), dir.resolve("shared"));
             String logs = "version=2\ncluster.id=" + clusterId + "\ndirectory.id=x\nbroker.id=1\nbroker.epoch=2\n";
             Files.writeString(shared.resolve("meta.properties"), logs);
+            Files.delete(shared.resolve(VoterIdentityFile.COPY));
             Files.createDirectory(shared.resolve("orders-0"));
 
             QuorumDirectory.moveOut(shared, voters.dir(1), one);
@@ -374,18 +375,19 @@ final class MetadataQuorumTest {
     }
 
     @Test
-    void voterWhoseRaftLogIsGoneSaysSo() throws Exception {
+    void theOnlyVoterContinuesFromItsStoreButNeverStartsOver() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 1, ONE, LIMITS)) {
             voters.startAll();
-            voters.awaitController();
+            BrokerRef broker = registered(voters.controller(), 1);
             voters.stop(1);
-            RaftSnapshotStorage.deleteTree(voters.dir(1).resolve("raft"));
-            QuorumDirectory lost = QuorumDirectory.open(voters.dir(1), new BrokerId(1));
-            assertThat(lost.loss().orElseThrow()).contains("lost its Raft log");
-            QuorumDirectory renewed = lost.renew();
-            assertThat(renewed.loss()).isEmpty();
-            assertThat(renewed.formation()).isEmpty();
-            assertThat(renewed.directoryId()).isNotEqualTo(lost.directoryId());
+            VoterFiles.deleteTree(voters.dir(1).resolve("raft"));
+            voters.start(1);
+            assertThat(producerIds(voters.controller(), broker)).isZero();
+            voters.stop(1);
+
+            VoterFiles.deleteTree(voters.dir(1).resolve("raft"));
+            VoterFiles.deleteTree(voters.dir(1).resolve("store"));
+            assertThatThrownBy(() -> voters.start(1)).hasMessageContainingAll("are lost", "lograft metadata recover");
         }
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -74,13 +73,19 @@ final class PowerCutTest {
         return indexes;
     }
 
+    private static void assertTornAfterEntry8(Path file) throws IOException {
+        assertThatThrownBy(() -> indexes(file)).isInstanceOf(IOException.class);
+        RaftLogFile read = RaftLogFile.read(file);
+        assertThat(read.condition()).isEqualTo(RaftLogFile.Condition.TORN);
+        VoterDiskFault.cut(file, read.wholeBytes());
+        assertThat(indexes(file)).containsExactly(7L, 8L);
+    }
+
     @Test
     void lastEntryWithoutItsSecondPageIsCutOff() throws Exception {
         Path file = openFile();
         overwrite(file, PAGE, 3 * PAGE, 0);
-        assertThatThrownBy(() -> indexes(file)).isInstanceOf(IOException.class);
-        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
-        assertThat(indexes(file)).containsExactly(7L, 8L);
+        assertTornAfterEntry8(file);
     }
 
     @Test
@@ -89,37 +94,24 @@ final class PowerCutTest {
         // Entries 7 and 8 end before this page does; of entry 9 only what lies in the next page is there.
         overwrite(file, 8 + 2 * 1_520, PAGE - 8 - 2 * 1_520, 0);
         overwrite(file, PAGE + 200, 2 * PAGE, 0);
-        assertThatThrownBy(() -> indexes(file)).isInstanceOf(IOException.class);
-        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
-        assertThat(indexes(file)).containsExactly(7L, 8L);
+        assertTornAfterEntry8(file);
     }
 
     @Test
-    void damageBeforeAnotherEntryIsLeftAlone() throws Exception {
+    void damageBeforeAnotherEntryIsNoTornEnd() throws Exception {
         Path file = openFile();
-        byte[] before = Files.readAllBytes(file);
-        before[2_000] ^= 1;
-        Files.write(file, before);
-        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
-        assertThat(Files.readAllBytes(file)).isEqualTo(before);
-        assertThat(RaftLogRecovery.damage(dir, dir.resolve("raft"), new BrokerId(2))
-                        .orElseThrow())
-                .hasMessageContaining("is damaged in the middle of " + file)
-                .hasMessageContaining("lograft metadata replace-voter 2");
+        assertThat(RaftLogFile.read(file).condition()).isEqualTo(RaftLogFile.Condition.WHOLE);
+
+        VoterDiskFault.flip(file, 2_000, 1);
+
+        assertThat(RaftLogFile.read(file).condition()).isEqualTo(RaftLogFile.Condition.DAMAGED);
+        assertThat(RaftLogFile.read(file).entries())
+                .map(RaftLogFile.Entry::index)
+                .containsExactly(7L, 9L, 10L, 11L);
     }
 
     @Test
-    void wholeFileStaysAsItIs() throws Exception {
-        Path file = openFile();
-        byte[] before = Files.readAllBytes(file);
-        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
-        assertThat(Files.readAllBytes(file)).isEqualTo(before);
-        assertThat(RaftLogRecovery.damage(dir, dir.resolve("raft"), new BrokerId(2)))
-                .isEmpty();
-    }
-
-    @Test
-    void voterStartsWithoutItsTornEntryAndNotWithDamageInTheMiddle() throws Exception {
+    void theOnlyVoterStartsDespiteDamageUnlessEntriesAreLost() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 1, QuorumTimings.single(), LIMITS)) {
             voters.startAll();
             write(voters.controller(), 20);
@@ -136,10 +128,17 @@ final class PowerCutTest {
 
             Path oldest = logFiles(1).getFirst();
             overwrite(oldest, Files.size(oldest) / 2, 1, 0x55);
+            VoterDiskFault.copy(voters.dir(1), dir.resolve("damaged"));
+            assertThat(voters.start(1).image()).isEqualTo(image);
+            write(voters.controller(), 1);
+            voters.stop(1);
+
+            VoterDiskFault.copy(dir.resolve("damaged"), voters.dir(1));
+            VoterFiles.deleteTree(voters.files(1).store());
             assertThatThrownBy(() -> voters.start(1))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("the metadata log of voter 1 is damaged")
-                    .hasMessageContaining("lograft metadata replace-voter 1");
+                    .hasMessageContainingAll("the metadata log of voter 1", "is damaged", "lograft metadata recover");
+            assertThat(oldest).exists();
         }
     }
 
@@ -241,16 +240,15 @@ final class PowerCutTest {
 
             voters.stop(1);
             deleteCheckpoints();
-            RaftSnapshotStorage.deleteTree(dir.resolve("voter-1/store"));
+            VoterFiles.deleteTree(dir.resolve("voter-1/store"));
             assertThatThrownBy(() -> voters.start(1))
-                    .hasMessageContaining("store ends at index -1, and the Raft log begins at ")
-                    .hasMessageContaining("lograft metadata replace-voter 1");
+                    .hasMessageContainingAll("its entries from index 0 on are lost", "lograft metadata recover");
         }
     }
 
     private void deleteCheckpoints() throws IOException {
         for (Path checkpoint : checkpoints(1)) {
-            RaftSnapshotStorage.deleteTree(checkpoint);
+            VoterFiles.deleteTree(checkpoint);
         }
     }
 

@@ -117,12 +117,32 @@ final class QuorumFormationTest {
         QuorumDirectory first = QuorumDirectory.open(dir, new BrokerId(1));
         first.form(List.of(new Voter(ONE.address(), first.directoryId()), TWO, THREE));
         Path file = dir.resolve("meta.properties");
+        Files.delete(dir.resolve(VoterIdentityFile.COPY));
         byte[] whole = Files.readAllBytes(file);
         for (int size = 0; size < whole.length; size++) {
             Files.write(file, Arrays.copyOf(whole, size));
             assertThatThrownBy(() -> QuorumDirectory.open(dir, new BrokerId(1)))
                     .as("cut after %d bytes", size)
                     .isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void eitherFileOfTheIdentityRepairsTheOther(@TempDir Path dir) throws IOException {
+        QuorumDirectory first = QuorumDirectory.open(dir, new BrokerId(1));
+        byte[] old = Files.readAllBytes(dir.resolve(VoterIdentityFile.FILE));
+        List<Voter> formation = List.of(new Voter(ONE.address(), first.directoryId()), TWO, THREE);
+        first.form(formation);
+        for (String name : List.of(VoterIdentityFile.FILE, VoterIdentityFile.COPY)) {
+            Path file = dir.resolve(name);
+            Files.write(file, old);
+            assertThat(QuorumDirectory.open(dir, new BrokerId(1)).formation()).contains(formation);
+            for (int position = 0; position < Files.size(file); position += 7) {
+                VoterDiskFault.flip(file, position, 1 << position % 8);
+                QuorumDirectory repaired = QuorumDirectory.open(dir, new BrokerId(1));
+                assertThat(repaired.formation()).as("%s at %d", name, position).contains(formation);
+                assertThat(repaired.directoryId()).isEqualTo(first.directoryId());
+            }
         }
     }
 

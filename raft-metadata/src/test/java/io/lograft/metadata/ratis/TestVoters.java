@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -29,7 +31,7 @@ final class TestVoters implements AutoCloseable {
     private final QuorumTimings timings;
     private final QuorumConfig.Limits limits;
     private final List<Voter> formation = new ArrayList<>();
-    private final Map<Integer, MetadataQuorum> running = new TreeMap<>();
+    private final Map<Integer, MetadataQuorum> running = new ConcurrentSkipListMap<>();
     final Map<Integer, Recorder> recorders = new TreeMap<>();
 
     /** What a voter's listeners heard. */
@@ -41,6 +43,7 @@ final class TestVoters implements AutoCloseable {
         final AtomicInteger imagesReplaced = new AtomicInteger();
         final AtomicInteger serverStops = new AtomicInteger();
         volatile VoterSet voters = VoterSet.UNKNOWN;
+        volatile boolean isDamaged;
 
         @Override
         public void onCommitted(long index, long previousIndex, List<MetadataRecord> records, ClusterImage now) {
@@ -69,6 +72,11 @@ final class TestVoters implements AutoCloseable {
         @Override
         public void votersChanged(VoterSet now) {
             voters = now;
+        }
+
+        @Override
+        public void damaged() {
+            isDamaged = true;
         }
 
         @Override
@@ -143,6 +151,33 @@ final class TestVoters implements AutoCloseable {
 
     void stop(int id) throws IOException {
         running.remove(id).close();
+    }
+
+    /** Restarts the voters that have found a damaged file, as their brokers would. */
+    void restartDamaged() {
+        for (int id : runningIds()) {
+            if (recorders.get(id).isDamaged) {
+                try {
+                    stop(id);
+                    start(id);
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+            }
+        }
+    }
+
+    List<Integer> runningIds() {
+        return List.copyOf(running.keySet());
+    }
+
+    /** Returns the running voter that is the controller now, if any. */
+    Optional<MetadataQuorum> currentController() {
+        return running.values().stream().filter(MetadataQuorum::isController).findFirst();
+    }
+
+    VoterFiles files(int id) throws IOException {
+        return QuorumDirectory.open(dir(id), new BrokerId(id)).files();
     }
 
     /** Adds a broker that runs, or takes one out; returns what became of it. */

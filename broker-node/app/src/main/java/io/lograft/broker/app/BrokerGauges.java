@@ -43,6 +43,7 @@ record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession se
             ClusterAgreedClock clocks) {
         metrics.register(Metric.OFFLINE_DIRECTORIES, storages::offlineCount);
         metrics.register(Metric.FULL_DIRECTORIES, () -> hosts.full().size());
+        metrics.register(Metric.UNCLAIMED_LOGS, hosts::unclaimedLogCount);
         for (Path directory : config.storage().directories()) {
             File disk = directory.toFile();
             metrics.register(Metric.DIRECTORY_FREE_BYTES, directory.toString(), disk::getUsableSpace);

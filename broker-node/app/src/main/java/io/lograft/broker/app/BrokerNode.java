@@ -262,6 +262,7 @@ public final class BrokerNode implements AutoCloseable {
         compactors = compactors(compactions, fatal);
         remote = new RemoteStorageWiring(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
+        session.reportDigestFrom(controller::digest);
         BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
         readiness.addStopBlocker(controller::unusableVote);

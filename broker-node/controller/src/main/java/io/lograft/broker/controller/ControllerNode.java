@@ -11,6 +11,8 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.ImageDigest;
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;
@@ -44,8 +46,9 @@ import org.slf4j.LoggerFactory;
  * member of the quorum, also runs a Raft server.
  *
  * <p>Before the quorum has formed, the configuration determines whether a broker is a voter. Afterwards, the broker's
- * metadata directory does. If a configured voter then starts with a new or damaged directory, it has lost its Raft
- * state. It runs as a non-voter until an operator replaces that voter; {@link #note} tells the operator how.
+ * metadata directory does. If a configured voter then starts with a new directory, it has lost its identity. It runs as
+ * a non-voter until an operator replaces that voter; {@link #note} tells the operator how. A voter that finds a damaged
+ * file is restarted within the process.
  *
  * <p>The controller can turn a running broker into a voter without a restart. A voter that learns of its removal stops
  * its Raft server and continues as a broker.
@@ -217,6 +220,16 @@ public final class ControllerNode implements AutoCloseable {
         return runtime.wrongClocks();
     }
 
+    /** Returns the brokers that contradict the metadata; only the controller knows of any. */
+    public MetadataConflicts conflicts() {
+        return runtime.conflicts().conflicts();
+    }
+
+    /** Returns the digest of this voter's metadata, for its heartbeats; empty if it does not vote. */
+    public Optional<ImageDigest> digest() {
+        return quorum().flatMap(MetadataQuorum::digest);
+    }
+
     /** A note for operators on this broker's vote; empty where all is well. */
     public String note() {
         MetadataQuorum running = quorum;
@@ -226,6 +239,9 @@ public final class ControllerNode implements AutoCloseable {
         if (!running.isMember()) {
             return "broker " + self
                     + " is ready to vote but is not a voter; to make it one: lograft metadata add-voter " + self;
+        }
+        if (!running.waitReason().isEmpty()) {
+            return running.waitReason();
         }
         return isStalled
                 ? "the metadata log of voter " + self + " is stalled. " + QuorumFormation.replacementAdvice(self)
@@ -440,6 +456,15 @@ public final class ControllerNode implements AutoCloseable {
         }
 
         @Override
+        public void damaged() {
+            try {
+                starter.execute(ControllerNode.this::restartVoter);
+            } catch (RejectedExecutionException closed) {
+                LOG.debug("closed before the damaged voter was restarted", closed);
+            }
+        }
+
+        @Override
         public void serverStopped() {
             LOG.info("the Raft server has stopped; waiting for the controller to say whether this voter was removed");
             loop.execute(() -> loop.schedule(REMOVAL_NEWS_MS, ControllerNode.this::checkRemoval));
@@ -492,13 +517,31 @@ public final class ControllerNode implements AutoCloseable {
             directory.markRemoved();
             note = wasRemoved();
             voterReadiness = null;
-            quorum = null;
-            loop.execute(announcer::quorumStopped);
-            running.close();
-            runtime.quorumStopped();
+            stop(running);
             LOG.info("broker {} was removed from the voters; it continues without a vote", self);
         } catch (IOException failed) {
             LOG.error("the metadata quorum could not be left: {}", failed.getMessage());
+            fatal.accept(failed);
+        }
+    }
+
+    private void stop(MetadataQuorum running) throws IOException {
+        quorum = null;
+        loop.execute(announcer::quorumStopped);
+        running.close();
+        runtime.quorumStopped();
+    }
+
+    private void restartVoter() {
+        MetadataQuorum running = quorum;
+        if (running == null || isClosed) {
+            return;
+        }
+        try {
+            stop(running);
+            run(running.formation());
+        } catch (IOException failed) {
+            LOG.error("the damaged voter cannot start again: {}", failed.getMessage());
             fatal.accept(failed);
         }
     }

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.UncleanElection;
+import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.MetadataCommitListener;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -58,6 +59,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     private final PendingFindControllerRequests waiters;
     private final UnreachableControllerDetector reach;
     private final BrokerHealthRuntime health;
+    private final MetadataConflictMonitor conflicts;
     private final MetadataVersionUpgrader versions = new MetadataVersionUpgrader(this);
     private volatile NavigableMap<BrokerId, Long> wrongClocks = new TreeMap<>();
     private Supplier<Optional<SessionResponse>> greeting = Optional::empty;
@@ -98,6 +100,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         this.reach = new UnreachableControllerDetector(settings.liveness().sessionTimeoutMs() * 2);
         this.health =
                 new BrokerHealthRuntime(self, loop, this, settings.liveness().sessionTimeoutMs());
+        this.conflicts = new MetadataConflictMonitor(this, loop);
         loop.scheduleEvery(TICK_MS, this::tick);
         loop.scheduleEvery(REACHABILITY_CHECK_MS, this::resignIfUnreachable);
         loop.scheduleEvery(CLOCK_CHECK_MS, this::compareClocks);
@@ -201,6 +204,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     private void deposed() {
         isController = false;
         LOG.info("broker {} is not the controller any more", self);
+        conflicts.deposed();
         proposals.clear();
         leadershipTransfers.clear();
         List<SessionStreamToBroker> open = List.copyOf(sessions.values());
@@ -314,6 +318,16 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     BrokerHealthRuntime health() {
         return health;
+    }
+
+    MetadataConflictMonitor conflicts() {
+        return conflicts;
+    }
+
+    /** Compares another voter's image with this one's. */
+    ImageDigest.Comparison compare(ImageDigest other) {
+        MetadataQuorumAccess voting = quorum;
+        return voting == null ? ImageDigest.Comparison.UNKNOWN : voting.compare(other);
     }
 
     private void execute(List<BrokerLivenessEffect> effects) {

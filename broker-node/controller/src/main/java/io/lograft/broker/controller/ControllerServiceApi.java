@@ -126,6 +126,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
                 case HEARTBEAT -> {
                     runtime.heartbeat(peer, request.getHeartbeat().getWallMs());
                     runtime.health().report(peer.ref(), request.getHeartbeat().getVitals());
+                    runtime.conflicts().heartbeat(peer.ref().id(), request.getHeartbeat());
                 }
                 case ISR_PROPOSALS ->
                     runtime.propose(peer, (MetadataCommand.AlterIsr) decode(request.getIsrProposals()));

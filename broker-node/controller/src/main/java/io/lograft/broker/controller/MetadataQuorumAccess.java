@@ -3,6 +3,7 @@ package io.lograft.broker.controller;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -33,6 +34,8 @@ public interface MetadataQuorumAccess {
     VoterSet voters();
 
     QuorumStatus status();
+
+    ImageDigest.Comparison compare(ImageDigest other);
 
     CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs);
 

@@ -3,6 +3,7 @@ package io.lograft.broker.controller;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -71,5 +72,10 @@ record MetadataQuorumAdapter(MetadataQuorum quorum) implements MetadataQuorumAcc
     @Override
     public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
         return quorum.transferLeadership(timeoutMs, avoided);
+    }
+
+    @Override
+    public ImageDigest.Comparison compare(ImageDigest other) {
+        return quorum.compare(other);
     }
 }

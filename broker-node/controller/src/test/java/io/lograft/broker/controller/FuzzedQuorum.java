@@ -4,6 +4,7 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterSet;
@@ -129,5 +130,10 @@ final class FuzzedQuorum implements MetadataQuorumAccess {
     public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
         isController &= !isDeposedByNextChange;
         return CompletableFuture.completedFuture(isController && handOversToFail-- <= 0 && timeoutMs > 1_000);
+    }
+
+    @Override
+    public ImageDigest.Comparison compare(ImageDigest other) {
+        return ImageDigest.Comparison.UNKNOWN;
     }
 }

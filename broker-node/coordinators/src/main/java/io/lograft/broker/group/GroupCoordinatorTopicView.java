@@ -27,6 +27,11 @@ public interface GroupCoordinatorTopicView {
         return false;
     }
 
+    /** Returns true while the metadata may lack topics or queues, so that a new member could skip records. */
+    default boolean isUnconfirmed() {
+        return false;
+    }
+
     /** Returns the name of the mirror that copies this topic, or empty if the topic is not a read-only copy. */
     default Optional<String> mirrorOf(TopicId id) {
         return Optional.empty();

@@ -186,6 +186,13 @@ public final class GroupShard {
                     "'" + request.groupId() + "' is a queue (a share group), not a consumer group");
             return;
         }
+        if (topics.isUnconfirmed() && isForMembership(request)) {
+            context.refuse(
+                    requestId,
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "groups and queues wait, because the metadata may be older than the logs; see lograft cluster health");
+            return;
+        }
         switch (request) {
             case GroupRequest.ToShareGroup share -> dispatchToShareGroup(requestId, share, context);
             case CommitOffsets commit ->
@@ -210,6 +217,16 @@ public final class GroupShard {
             case GroupRequest.Heartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CLASSIC, context);
             case GroupRequest.Leave leave -> dispatch(requestId, leave, GroupKind.CLASSIC, context);
         }
+    }
+
+    /** Returns true for the requests by which a member joins or stays. Members from before a restore lose their place. */
+    private static boolean isForMembership(GroupRequest request) {
+        return switch (request) {
+            case GroupRequest.Join _, GroupRequest.Sync _, GroupRequest.Heartbeat _ -> true;
+            case GroupRequest.ConsumerHeartbeat heartbeat -> heartbeat.memberEpoch() >= 0;
+            case GroupRequest.ShareHeartbeat heartbeat -> heartbeat.memberEpoch() >= 0;
+            default -> false;
+        };
     }
 
     private boolean isShareGroup(String groupId) {

@@ -464,6 +464,11 @@ public enum Metric {
             "directory"),
     OFFLINE_DIRECTORIES(
             Section.DISKS, Type.GAUGE, "lograft_offline_log_directories", "Log directories that cannot be used."),
+    UNCLAIMED_LOGS(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_unclaimed_logs",
+            "Logs that the metadata does not list, and that are kept for log.unclaimed.retention.ms."),
     DIRECTORY_OLDEST_OPERATION(
             Section.DISKS,
             Type.GAUGE,

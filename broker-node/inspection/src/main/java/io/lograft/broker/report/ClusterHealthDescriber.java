@@ -33,6 +33,7 @@ public final class ClusterHealthDescriber {
         if (cluster.controllerId() < 0) {
             add(ClusterFinding.ofCluster(Problem.NO_CONTROLLER, "there is no controller"));
         }
+        health.quorum().ifPresent(known -> addConflicts(known.conflicts()));
         List<Integer> fenced = cluster.brokers().stream()
                 .filter(broker -> broker.isFenced() && !isDecommissioned(broker))
                 .map(ClusterDescription.Broker::id)
@@ -68,6 +69,33 @@ public final class ClusterHealthDescriber {
 
     private void add(ClusterFinding finding) {
         findings.add(finding.withSince(Optional.ofNullable(health.since().get(finding.kind()))));
+    }
+
+    private void addConflicts(QuorumDescription.Conflicts conflicts) {
+        List<Integer> differing = conflicts.differingVoters();
+        if (!differing.isEmpty()) {
+            add(ClusterFinding.ofBrokers(
+                            Problem.VOTERS_DIFFER,
+                            differing,
+                            "the metadata of " + brokers(differing) + " differs from the controller's")
+                    .withAdvice("check the topics and ACLs. If they are right, run \"lograft metadata replace-voter "
+                            + differing.getFirst() + "\". If not, stop all brokers, and run \"lograft metadata recover"
+                            + " --ignore-newer\" on broker " + differing.getFirst()));
+        }
+        addOutdated(
+                conflicts.withNewerMetadata(),
+                "the metadata is older than its copy on ",
+                "stop all brokers, and run \"lograft metadata recover\" there. To keep the older metadata, ");
+        addOutdated(conflicts.withUnknownLogs(), "the metadata lacks some logs of ", "");
+    }
+
+    private void addOutdated(List<Integer> ids, String what, String betterAdvice) {
+        if (!ids.isEmpty()) {
+            add(ClusterFinding.ofBrokers(Problem.METADATA_OUTDATED, ids, what + brokers(ids))
+                    .withDetail(", so groups and queues wait")
+                    .withAdvice(betterAdvice + "import the unclaimed logs, reset the offsets of their groups, and run"
+                            + " \"lograft metadata resume-deletions\""));
+        }
     }
 
     private void addSicknesses(ClusterDescription.Broker broker) {

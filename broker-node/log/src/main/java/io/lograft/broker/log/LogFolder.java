@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * orders-3.TOPICID[.N]-damaged  DAMAGED
  * orders-3.TOPICID[.N]-removed  REMOVED
  * orders-3.TOPICID.N-kept       KEPT
+ * orders-3.TOPICID.S-unclaimed  UNCLAIMED, since the second S after 1970
  * </pre>
  *
  * @param partition its topic's name is shortened if the folder's name would be too long
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 public record LogFolder(String name, State state, TopicPartition partition, Optional<TopicId> topic) {
 
     private static final Pattern NAME = Pattern.compile(
-            "([^\\r\\n]+)-(0|[1-9]\\d{0,8})(?:\\.([0-9a-f]{32})(?:\\.\\d+)?(-future|-damaged|-removed|-kept))?");
+            "([^\\r\\n]+)-(0|[1-9]\\d{0,8})(?:\\.([0-9a-f]{32})(?:\\.(\\d{1,15}))?(-future|-damaged|-removed|-kept|-unclaimed))?");
 
     /** What a log directory keeps a log for. */
     public enum State {
@@ -45,7 +46,9 @@ public record LogFolder(String name, State state, TopicPartition partition, Opti
         /** The metadata no longer assigns the replica to this directory. */
         REMOVED("-removed"),
         /** An unclean election or a repair has given up its records. Only an operator deletes it. */
-        KEPT("-kept");
+        KEPT("-kept"),
+        /** The metadata lacks the replica, but the broker has not seen its removal. It is deleted after a delay. */
+        UNCLAIMED("-unclaimed");
 
         private final String suffix;
 
@@ -85,7 +88,7 @@ public record LogFolder(String name, State state, TopicPartition partition, Opti
         return of(partition, topic, State.COPY, 0);
     }
 
-    private static LogFolder of(TopicPartition partition, TopicId topic, State state, int number) {
+    private static LogFolder of(TopicPartition partition, TopicId topic, State state, long number) {
         String rest = "-" + partition.partition() + "." + topic + (number == 0 ? "" : "." + number) + state.suffix;
         return parse(DirectoryNameTruncator.of(partition.topic(), rest)).orElseThrow();
     }
@@ -98,7 +101,7 @@ public record LogFolder(String name, State state, TopicPartition partition, Opti
         }
         return Optional.of(new LogFolder(
                 name,
-                State.withSuffix(parts.group(4)),
+                State.withSuffix(parts.group(5)),
                 new TopicPartition(parts.group(1), Integer.parseInt(parts.group(2))),
                 Optional.ofNullable(parts.group(3)).map(TopicId::parse)));
     }
@@ -121,8 +124,15 @@ public record LogFolder(String name, State state, TopicPartition partition, Opti
      */
     public static LogFolder setAside(
             FileStore store, String folder, TopicPartition partition, TopicId topic, State state) throws IOException {
+        return setAside(store, folder, partition, topic, state, state == State.KEPT ? 1 : 0);
+    }
+
+    /** Sets a folder aside under the first free number from this one on. */
+    public static LogFolder setAside(
+            FileStore store, String folder, TopicPartition partition, TopicId topic, State state, long firstNumber)
+            throws IOException {
         Check.that(state.isSetAside(), folder + " cannot be set aside as " + state);
-        for (int number = state == State.KEPT ? 1 : 0; ; number++) {
+        for (long number = firstNumber; ; number++) {
             LogFolder renamed = of(partition, topic, state, number);
             if (!store.exists(renamed.name())) {
                 store.rename(folder, renamed.name());
@@ -135,5 +145,11 @@ public record LogFolder(String name, State state, TopicPartition partition, Opti
     /** Returns the partition that the name states, or empty for a log in use. */
     public Optional<PartitionId> id() {
         return topic.map(known -> new PartitionId(known, partition.partition()));
+    }
+
+    /** Returns the number in the name, or 0 if it has none. */
+    public long number() {
+        Matcher parts = NAME.matcher(name);
+        return parts.matches() && parts.group(4) != null ? Long.parseLong(parts.group(4)) : 0;
     }
 }

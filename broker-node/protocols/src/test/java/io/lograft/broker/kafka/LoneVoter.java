@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.service.quorum.QuorumDescriber;
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.model.BrokerId;
@@ -32,6 +33,11 @@ final class LoneVoter implements QuorumDescriber.LocalState {
     @Override
     public Set<BrokerId> stalled() {
         return Set.of();
+    }
+
+    @Override
+    public MetadataConflicts conflicts() {
+        return MetadataConflicts.NONE;
     }
 
     @Override

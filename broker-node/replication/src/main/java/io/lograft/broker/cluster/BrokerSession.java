@@ -18,6 +18,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -26,6 +27,7 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.BrokerVitals;
 import io.lograft.proto.v1.ChangeVotersRequest;
 import io.lograft.proto.v1.ChangeVotersResponse;
+import io.lograft.proto.v1.LogsReport;
 import io.lograft.proto.v1.ProbeResponse;
 import io.lograft.proto.v1.SessionRequest;
 import io.lograft.proto.v1.SessionResponse;
@@ -67,6 +69,8 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
     private Supplier<BrokerVitals> vitals = BrokerVitals::getDefaultInstance;
+    private Supplier<Optional<ImageDigest>> digest = Optional::empty;
+    private Supplier<Optional<LogsReport>> logs = Optional::empty;
     private BrokerSessionStream stream;
     private volatile ByteString incarnation;
     private volatile String clusterId;
@@ -105,6 +109,16 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     /** Sets the source of the vitals that each heartbeat carries. To be called before {@link #start}. */
     public void reportVitalsFrom(Supplier<BrokerVitals> source) {
         vitals = source;
+    }
+
+    /** Sets the source of the digest of this broker's voter. To be called before {@link #start}. */
+    public void reportDigestFrom(Supplier<Optional<ImageDigest>> source) {
+        digest = source;
+    }
+
+    /** Sets the source of the report on unconfirmed metadata. To be called before {@link #start}. */
+    public void reportLogsFrom(Supplier<Optional<LogsReport>> source) {
+        logs = source;
     }
 
     /** Starts searching for the controller, and keeps reconnecting until the session is closed or refused. */
@@ -338,20 +352,19 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
         SessionRequest.Builder request = SessionRequest.newBuilder();
         switch (effect) {
             case BrokerSessionEffect.Register register -> open(register);
-            case BrokerSessionEffect.SendUnfence unfence ->
+            case BrokerSessionEffect.SendUnfence unfence -> {
+                // The cluster may be resumed as soon as this broker is unfenced, so the report comes first.
+                if (logs.get().isPresent()) {
+                    stream.send(heartbeat());
+                }
                 stream.send(
                         request.setUnfence(encode(new MetadataCommand.UnfenceBroker(registration(), unfence.lost())))
                                 .build());
+            }
             case BrokerSessionEffect.SendDrain drain ->
                 stream.send(request.setDrain(SessionRequest.Drain.getDefaultInstance())
                         .build());
-            case BrokerSessionEffect.SendHeartbeat heartbeat -> {
-                request.getHeartbeatBuilder()
-                        .setAppliedIndex(imageTracker.image().index())
-                        .setWallMs(loop.clock().wallMs())
-                        .setVitals(vitals.get());
-                sendUnlessFull(request.build());
-            }
+            case BrokerSessionEffect.SendHeartbeat heartbeat -> sendUnlessFull(heartbeat());
             case BrokerSessionEffect.Cancel cancel -> {
                 LOG.info(
                         "the session of broker {} with its controller has ended: {}", config.broker(), cancel.reason());
@@ -360,6 +373,21 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
                 controller = null;
             }
         }
+    }
+
+    private SessionRequest heartbeat() {
+        SessionRequest.Heartbeat.Builder heartbeat = SessionRequest.Heartbeat.newBuilder()
+                .setAppliedIndex(imageTracker.image().index())
+                .setWallMs(loop.clock().wallMs())
+                .setVitals(vitals.get());
+        digest.get()
+                .ifPresent(own -> heartbeat
+                        .getVoterBuilder()
+                        .setTerm(own.term())
+                        .setIndex(own.index())
+                        .setHash(own.hash()));
+        logs.get().ifPresent(heartbeat::setLogs);
+        return SessionRequest.newBuilder().setHeartbeat(heartbeat).build();
     }
 
     private void sendUnlessFull(SessionRequest message) {

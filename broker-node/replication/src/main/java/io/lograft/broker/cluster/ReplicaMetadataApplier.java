@@ -55,10 +55,20 @@ public final class ReplicaMetadataApplier implements MetadataImageListener {
                     .filter(own -> own.epoch() == defaults.brokerEpoch() && own.isLive())
                     .isPresent();
             if (isActive) {
+                host.imageReplaced(now);
                 host.removeUnknown(directories(now));
                 publishAll(now);
             }
             return;
+        }
+        if (records.isEmpty()) {
+            host.imageReplaced(now);
+        }
+        for (MetadataRecord record : records.orElse(List.of())) {
+            if (record instanceof MetadataRecord.RemoveTopicRecord removed
+                    && now.hostedTopic(removed.id()).isEmpty()) {
+                host.topicRemoved(removed.id());
+            }
         }
         Set<PartitionId> concerned = new TreeSet<>();
         boolean isPartial = records.isPresent() && records.get().stream().allMatch(r -> concerns(r, now, concerned));

@@ -7,6 +7,7 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.Collections;
@@ -125,6 +126,29 @@ final class DamagedLogTracker {
         }
     }
 
+    /** Passes one of {@link #folders} on, because the metadata lacks its partition. Any thread. */
+    void markUnclaimed(LogFolder folder, UnclaimedLogTracker unclaimed, long wallMs) {
+        storage.execute(() -> {
+            try {
+                Optional<PartitionId> id = forget(folder);
+                if (id.isPresent()) {
+                    unclaimed.add(folder, id.get(), wallMs);
+                }
+            } catch (IOException failed) {
+                report(failed);
+            }
+        });
+    }
+
+    /** Deletes all logs of one topic. Any thread. */
+    void drop(TopicId topic) {
+        partitions.stream()
+                .filter(id -> id.topic().equals(topic))
+                .sorted()
+                .toList()
+                .forEach(this::drop);
+    }
+
     /** Deletes all logs of one partition. Any thread. */
     void drop(PartitionId id) {
         if (partitions.remove(id)) {
@@ -141,13 +165,16 @@ final class DamagedLogTracker {
         storage.execute(() -> dropNow(folder));
     }
 
+    /** Stops tracking a log, and returns its partition unless the log is gone or must be spared. */
+    private Optional<PartitionId> forget(LogFolder folder) {
+        Optional<PartitionId> id = Optional.ofNullable(folders.remove(folder)).filter(known -> !spared.contains(known));
+        id.filter(known -> !folders.containsValue(known)).ifPresent(partitions::remove);
+        return id;
+    }
+
     private void dropNow(LogFolder folder) {
-        PartitionId id = folders.remove(folder);
-        if (id == null || spared.contains(id)) {
+        if (forget(folder).isEmpty()) {
             return;
-        }
-        if (!folders.containsValue(id)) {
-            partitions.remove(id);
         }
         try {
             logs.delete(folder);

@@ -28,6 +28,7 @@ import io.lograft.broker.replica.runtime.ReplicaLogAdapter;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -110,6 +111,7 @@ public final class DirectoryReplicaHost {
     private final Map<EventLoop, PartitionLoopContext> contexts = new HashMap<>();
     private final DeletedLogPurger purger;
     private final DamagedLogTracker setAsideLogs;
+    private final UnclaimedLogTracker unclaimedLogs;
     private final ReplicaCheckpointWriter checkpoints;
     private final ParallelLogCreator logCreator;
     private final JournalFlushBatcher journal;
@@ -142,6 +144,7 @@ public final class DirectoryReplicaHost {
         purger = new DeletedLogPurger(directory.store(), setup.threads().workers("purge", 1));
         logCreator = new ParallelLogCreator(storage, setup.threads().helpers("new-log", ParallelLogCreator.THREADS));
         setAsideLogs = new DamagedLogTracker(directory, this::unlessClosed, purger, dependencies);
+        unclaimedLogs = new UnclaimedLogTracker(directory, this::unlessClosed, purger, dependencies);
         checkpoints = new ReplicaCheckpointWriter(directory, this::unlessClosed, dependencies, running);
         journal = new JournalFlushBatcher(setup.settings().journal(), dependencies);
         for (EventLoop loop : setup.loops().all()) {
@@ -169,6 +172,7 @@ public final class DirectoryReplicaHost {
                     journal.begin(directory);
                     new FutureReplicas(directory.store()).markUnfinishedForDeletion();
                     setAsideLogs.find();
+                    unclaimedLogs.find();
                     return RecoveredLogs.recover(directory, config, clock, round("opened"));
                 })
                 .thenCompose(Function.identity())
@@ -185,6 +189,20 @@ public final class DirectoryReplicaHost {
                             return found;
                         },
                         storage);
+    }
+
+    /** Adds the unclaimed logs that restored metadata lists to those found at startup, and returns their names. */
+    CompletableFuture<List<TopicPartition>> reclaim(ClusterImage image, RecoveredLogs found, LogConfig config) {
+        return FileIoTask.supply(storage, () -> {
+            requireOpen();
+            List<InventoryEntry> logs =
+                    unclaimedLogs.reclaim(image, found.logs().keySet());
+            for (InventoryEntry log : logs) {
+                found.open(log, () -> directory.openReclaimed(log, config, clock.wallMs()));
+                log.id().map(found.logs()::get).ifPresent(opened -> recovered.put(opened.name(), opened));
+            }
+            return logs.stream().map(log -> log.folder().partition()).toList();
+        });
     }
 
     private void logWarnings() {
@@ -209,16 +227,24 @@ public final class DirectoryReplicaHost {
 
     // ---- one replica
 
-    /** Executes {@link ReplicaLifecycleEffect.Open}. */
+    /** Starts a replica on its log, which is created if there is none. */
     public CompletableFuture<ReplicaRuntime> open(DesiredReplicaState spec) {
+        return open(spec, () -> {});
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.Open}. Runs a step on the storage thread before it creates a log. */
+    CompletableFuture<ReplicaRuntime> open(DesiredReplicaState spec, FileIoTask.Step beforeCreation) {
         CompletableFuture<ReplicaRuntime> opened = new CompletableFuture<>();
         Consumer<PartitionLog> start = log -> start(spec, log, opened);
         storage.execute(() -> {
             try {
-                existingLog(spec)
-                        .ifPresentOrElse(
-                                start,
-                                () -> logCreator.create(() -> newLog(spec), start, opened::completeExceptionally));
+                Optional<PartitionLog> existing = existingLog(spec);
+                if (existing.isPresent()) {
+                    start.accept(existing.get());
+                } else {
+                    beforeCreation.run();
+                    logCreator.create(() -> newLog(spec), start, opened::completeExceptionally);
+                }
             } catch (IOException failed) {
                 opened.completeExceptionally(failed);
             }
@@ -392,10 +418,19 @@ public final class DirectoryReplicaHost {
 
     /** Executes {@link ReplicaLifecycleEffect.Delete} for a log that other replicas may need, by setting it aside first. */
     CompletableFuture<Void> deleteAfterReview(TopicPartition name, PartitionId id) {
+        return deleteLater(name, id, () -> setAsideLogs.add(name, id, LogFolder.State.REMOVED));
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.Delete} for a log that the metadata merely lacks, by setting it aside first. */
+    CompletableFuture<Void> deleteAfterDelay(TopicPartition name, PartitionId id) {
+        return deleteLater(name, id, () -> unclaimedLogs.add(name, id, clock.wallMs()));
+    }
+
+    private CompletableFuture<Void> deleteLater(TopicPartition name, PartitionId id, FileIoTask.Step setAside) {
         return removeLog(() -> {
             if (directory.find(name).flatMap(InventoryEntry::id).orElse(id).equals(id)) {
                 abandonIdleLog(name);
-                setAsideLogs.add(name, id, LogFolder.State.REMOVED);
+                setAside.run();
             } else {
                 deleteNow(name, id.topic());
             }
@@ -424,6 +459,10 @@ public final class DirectoryReplicaHost {
 
     DamagedLogTracker setAsideLogs() {
         return setAsideLogs;
+    }
+
+    UnclaimedLogTracker unclaimedLogs() {
+        return unclaimedLogs;
     }
 
     // ---- moves between directories

@@ -4,6 +4,7 @@ import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.cluster.ReplicaAssignmentListener;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.host.life.InactiveReplicaFiles;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycle.State;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
@@ -22,11 +23,14 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +71,12 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     private final CompletableFuture<Map<DirectoryId, RecoveredLogs>> recovered = new CompletableFuture<>();
     private final ReplicaRenamePlanner renames = new ReplicaRenamePlanner(this::lifecycle);
 
+    /** The logs that a whole image lacks, until they are set aside or assigned again. */
+    private final Set<ReplicaLocation> unclaimed = new HashSet<>();
+
     private final Queue<ReplicaRenamePlanner.Step> dueSteps = new ArrayDeque<>();
     private boolean isTakingSteps;
+    private boolean isAdmitted;
     private volatile Repairs repairs = new Repairs() {};
 
     /** Later changes of the metadata are left to the next start. */
@@ -108,10 +116,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                     loop,
                     logs -> {
                         found.put(host.id(), logs);
-                        logs.files()
-                                .forEach((name, files) -> on(
-                                        name,
-                                        new ReplicaLifecycleEvent.Found(host.id(), files.id(), files.condition())));
+                        logs.files().forEach((name, files) -> found(host.id(), name, files));
                         done.complete(null);
                     },
                     failed -> {
@@ -123,18 +128,82 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         all.thenRun(() -> recovered.complete(found));
     }
 
+    /** Adds the unclaimed logs that restored metadata lists to the outcome of {@link #recover}, before any replica runs. */
+    public CompletableFuture<Void> reclaim(Map<DirectoryId, RecoveredLogs> found, LogConfig config) {
+        return hosts.forEachUsable(host -> {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            RecoveredLogs logs = found.get(host.id());
+            FileIoTask.then(
+                    host.replicas().reclaim(controller.image(), logs, config),
+                    loop,
+                    names -> {
+                        names.forEach(
+                                name -> found(host.id(), name, logs.files().get(name)));
+                        done.complete(null);
+                    },
+                    failed -> {
+                        hosts.fail(host.id(), "an unclaimed log", failed);
+                        done.complete(null);
+                    });
+            return done;
+        });
+    }
+
+    private void found(DirectoryId directory, TopicPartition name, InactiveReplicaFiles files) {
+        on(name, new ReplicaLifecycleEvent.Found(directory, files.id(), files.condition()));
+    }
+
     /** The outcome of {@link #recover}. Any thread. */
     public CompletableFuture<Map<DirectoryId, RecoveredLogs>> recovered() {
         return recovered;
     }
 
     @Override
+    public void imageReplaced(ClusterImage image) {
+        if (UnclaimedLogTracker.appliesIn(image)) {
+            lifecycles.values().stream()
+                    .flatMap(hosted -> hosted.life().locationsWithFiles().stream())
+                    .filter(location -> !isAssigned(location, image))
+                    .forEach(unclaimed::add);
+        }
+    }
+
+    private boolean isAssigned(ReplicaLocation location, ClusterImage image) {
+        return image.hostedPartition(location.id())
+                .flatMap(
+                        partition -> partition.replica(controller.registration().id()))
+                .filter(replica -> replica.directory().equals(location.directory()))
+                .isPresent();
+    }
+
+    @Override
+    public void topicRemoved(TopicId topic) {
+        for (LogDirectoryRegistry.Host host : isStopping ? List.<LogDirectoryRegistry.Host>of() : hosts.usable()) {
+            host.replicas().setAsideLogs().drop(topic);
+            host.replicas().unclaimedLogs().deleteOf(topic);
+        }
+    }
+
+    /** Deletes the logs that have been unclaimed since this time or longer, unless deletions are paused. */
+    public void deleteUnclaimedUpTo(long wallMs) {
+        if (isAdmitted && !isStopping && !controller.image().areDeletionsPaused()) {
+            hosts.usable().forEach(host -> host.replicas().unclaimedLogs().deleteUpTo(wallMs, controller.image()));
+        }
+    }
+
+    @Override
     public void removeUnknown(Map<PartitionId, DirectoryId> known) {
+        isAdmitted = true;
         for (TopicPartition name : List.copyOf(lifecycles.keySet())) {
             on(name, new ReplicaLifecycleEvent.Admitted(known));
             renames.admitted(name);
         }
         for (LogDirectoryRegistry.Host host : hosts.usable()) {
+            if (UnclaimedLogTracker.appliesIn(controller.image())) {
+                host.replicas()
+                        .unclaimedLogs()
+                        .addCopies(id -> !known.containsKey(id), loop.clock().wallMs());
+            }
             host.replicas().dropCopies(id -> !host.id().equals(known.get(id)));
         }
         repairs.reviewSetAsideLogs();
@@ -143,6 +212,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     @Override
     public void configure(DesiredReplicaState spec, DirectoryId directory) {
         if (!isStopping) {
+            unclaimed.remove(new ReplicaLocation(spec.id(), directory));
             renames.wanted(new ReplicaLifecycleEvent.Wanted(spec, directory));
             runSteps(List.of());
         }
@@ -152,9 +222,6 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
             on(renames.removed(partition).orElse(name), new ReplicaLifecycleEvent.Unwanted(partition));
-            if (controller.image().hostedPartition(partition).isEmpty()) {
-                hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
-            }
         }
     }
 
@@ -293,8 +360,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             case ReplicaLifecycleEffect.InDirectory work ->
                 hosts.find(work.location().directory())
                         .ifPresentOrElse(
-                                host -> executeIn(host.replicas(), name, work),
-                                () -> completeForAbsentDirectory(name, work));
+                                host -> executeIn(host, name, work), () -> completeForAbsentDirectory(name, work));
             case ReplicaLifecycleEffect.Choose choose -> chooser.choose(name, choose.id());
             case ReplicaLifecycleEffect.RetryLater retry ->
                 loop.schedule(RETRY_MS, () -> on(name, new ReplicaLifecycleEvent.RetryDue()));
@@ -309,12 +375,22 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         }
     }
 
-    private void executeIn(DirectoryReplicaHost host, TopicPartition name, ReplicaLifecycleEffect.InDirectory effect) {
+    private void executeIn(
+            LogDirectoryRegistry.Host directory, TopicPartition name, ReplicaLifecycleEffect.InDirectory effect) {
+        DirectoryReplicaHost host = directory.replicas();
         ReplicaLocation location = effect.location();
         switch (effect) {
             case ReplicaLifecycleEffect.Open open ->
                 FileIoTask.then(
-                        host.open(open.spec()),
+                        host.open(
+                                open.spec(),
+                                () -> directory
+                                        .storage()
+                                        .metadataCopy()
+                                        .require(
+                                                location.id(),
+                                                controller.image(),
+                                                loop.clock().wallMs())),
                         loop,
                         runtime -> on(name, new ReplicaLifecycleEvent.Opened()),
                         failed -> openFailed(name, location, failed));
@@ -338,13 +414,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                         loop,
                         nothing -> runSteps(renames.renamed(name, rename)),
                         failed -> renameFailed(name, rename, failed));
-            case ReplicaLifecycleEffect.Delete delete ->
-                awaitFreeName(
-                        SetAsideLogReview.appliesToRemoved(controller.image(), location.id())
-                                ? host.deleteAfterReview(name, location.id())
-                                : host.delete(name, location.id().topic()),
-                        name,
-                        location);
+            case ReplicaLifecycleEffect.Delete delete -> awaitFreeName(delete(host, name, location), name, location);
             case ReplicaLifecycleEffect.SetAside aside ->
                 awaitFreeName(host.setAside(name, location.id()), name, location);
             case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopies(location.id()::equals);
@@ -353,11 +423,21 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         }
     }
 
+    private CompletableFuture<Void> delete(DirectoryReplicaHost host, TopicPartition name, ReplicaLocation location) {
+        if (unclaimed.contains(location)) {
+            return host.deleteAfterDelay(name, location.id());
+        }
+        return SetAsideLogReview.appliesToRemoved(controller.image(), location.id())
+                ? host.deleteAfterReview(name, location.id())
+                : host.delete(name, location.id().topic());
+    }
+
     private void awaitFreeName(CompletableFuture<Void> removal, TopicPartition name, ReplicaLocation location) {
         FileIoTask.then(
                 removal,
                 loop,
                 nothing -> {
+                    unclaimed.remove(location);
                     on(name, new ReplicaLifecycleEvent.Deleted(location.directory()));
                     repairs.reviewSetAsideLogs();
                 },

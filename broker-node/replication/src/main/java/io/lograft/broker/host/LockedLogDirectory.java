@@ -20,6 +20,7 @@ public final class LockedLogDirectory implements AutoCloseable {
     private final DirectoryId directoryId;
     private final String clusterId;
     private final LostReplicaFinder.StartupState found;
+    private final MetadataCopyFile metadataCopy;
 
     private LockedLogDirectory(
             BrokerId broker,
@@ -34,6 +35,7 @@ public final class LockedLogDirectory implements AutoCloseable {
         this.directoryId = directoryId;
         this.clusterId = clusterId;
         this.found = found;
+        this.metadataCopy = new MetadataCopyFile(directory.store());
     }
 
     /** Locks the directory; fails where it is in use, or belongs to another broker. */
@@ -67,6 +69,10 @@ public final class LockedLogDirectory implements AutoCloseable {
 
     public LogDirectory directory() {
         return directory;
+    }
+
+    MetadataCopyFile metadataCopy() {
+        return metadataCopy;
     }
 
     /** Returns the random id that is written into the directory on its first use. */

@@ -99,6 +99,13 @@ public final class LogDirectoryRegistry {
         return usable().stream().filter(host -> host.diskBudget().isFull()).toList();
     }
 
+    /** Returns how many logs wait for their deletion because the metadata merely lacks them. */
+    public int unclaimedLogCount() {
+        return usable().stream()
+                .mapToInt(host -> host.replicas().unclaimedLogs().count())
+                .sum();
+    }
+
     /** Reserves this many bytes on each disk, which records may not use. */
     public void withhold(long bytes) {
         hosts.values().forEach(host -> host.diskBudget().withhold(bytes));

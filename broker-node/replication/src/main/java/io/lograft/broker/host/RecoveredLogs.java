@@ -68,7 +68,8 @@ public record RecoveredLogs(
                 .thenApply(nothing -> found);
     }
 
-    private void open(InventoryEntry entry, FileIoTask<PartitionLog> opening) throws IOException {
+    /** Opens a log, and adds it or its damage. */
+    void open(InventoryEntry entry, FileIoTask<PartitionLog> opening) throws IOException {
         try {
             add(entry.state(), opening.run());
         } catch (CorruptLogException corrupt) {

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the logs that this broker has set aside, each when its {@link SetAsideLogReview} allows it or its topic is deleted. Its
- * timer runs only while there are such logs. Owned by: metadata loop.
+ * Deletes the logs that this broker has set aside, each when its {@link SetAsideLogReview} allows it. One
+ * whose partition the metadata lacks becomes unclaimed. Its timer runs only while there are such logs. Owned by: metadata loop.
  */
 final class SetAsideLogCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogCleaner.class);
@@ -102,7 +102,12 @@ final class SetAsideLogCleaner {
 
     private void review(SetAsideLog log) {
         Optional<PartitionImage> partition = controller.image().hostedPartition(log.id());
-        if (partition.isEmpty()) {
+        if (partition.isEmpty() && UnclaimedLogTracker.appliesIn(controller.image())) {
+            DirectoryReplicaHost host = log.host().replicas();
+            host.setAsideLogs()
+                    .markUnclaimed(
+                            log.folder(), host.unclaimedLogs(), loop.clock().wallMs());
+        } else if (partition.isEmpty()) {
             log.host().replicas().setAsideLogs().drop(log.id());
         } else if (runningChecks < CHECKS_MAX) {
             List<BrokerId> inSync = reviews.get(log)

@@ -31,11 +31,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * After the metadata is restored from a backup, preserves damaged logs and local logs that the restored metadata does
- * not list. A broker normally deletes unlisted logs, but after a restore such a log may be the only copy of a topic
+ * not list. A broker deletes unlisted logs after a day, but after a restore such a log may be the only copy of a topic
  * created since the backup.
  */
 public final class UnclaimedLogPreserver {
     private static final Logger LOG = LoggerFactory.getLogger(UnclaimedLogPreserver.class);
+    static final String FOLDER = "unclaimed";
     private static final String IS_DAMAGED = "is damaged, and may still have records that the other replicas lack";
 
     private UnclaimedLogPreserver() {}
@@ -123,7 +124,7 @@ public final class UnclaimedLogPreserver {
     }
 
     private static String placeOf(ClusterImage image) {
-        return "unclaimed/" + image.index();
+        return FOLDER + "/" + image.index();
     }
 
     private static Set<String> unclaimedIn(LockedLogDirectory storage, ClusterImage image, BrokerId self)
@@ -156,7 +157,7 @@ public final class UnclaimedLogPreserver {
             throws IOException {
         FileStore store = storage.directory().store();
         String kept = place + "/" + keptName;
-        for (String directory : List.of("unclaimed", place, kept)) {
+        for (String directory : List.of(FOLDER, place, kept)) {
             if (!store.exists(directory)) {
                 store.createDirectory(directory);
             }
@@ -172,7 +173,7 @@ public final class UnclaimedLogPreserver {
             String journal = mark.journal().fileName();
             storage.disk().link(journal, place + "/" + journal);
         }
-        for (String directory : List.of(kept, place, "unclaimed", "")) {
+        for (String directory : List.of(kept, place, FOLDER, "")) {
             store.syncDirectory(directory);
         }
         LOG.warn("{}: this log {}; it is kept in {}/{}", name, reason, storage.disk(), kept);

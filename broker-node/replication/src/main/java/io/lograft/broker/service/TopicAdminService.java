@@ -93,6 +93,11 @@ public final class TopicAdminService {
         return defaults.resolve(image.get());
     }
 
+    /** Returns true while a missing topic may only be missing from the metadata, and have logs with records. */
+    public boolean isMetadataUnconfirmed() {
+        return image.get().isUnconfirmed();
+    }
+
     /** Creates a topic. A partition count or replication factor of 0 selects the default. */
     public CompletableFuture<MetadataCommandReply> create(
             String name,

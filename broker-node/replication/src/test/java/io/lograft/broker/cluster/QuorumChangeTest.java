@@ -280,7 +280,7 @@ final class QuorumChangeTest {
     }
 
     @Test
-    void voterThatLostOnlyItsRaftLogIsReplacedTheSameWay() throws Exception {
+    void voterThatLostOnlyItsRaftLogVotesAgainByItself() throws Exception {
         try (TestCluster cluster = TestCluster.patient(dir, 3)) {
             cluster.startVoters();
             cluster.awaitLive(1, 2, 3);
@@ -290,12 +290,18 @@ final class QuorumChangeTest {
             deleteTree(cluster.dir(victim).resolve("raft"));
 
             TestBroker broken = cluster.startVoter(victim);
-            assertThat(broken.node.note()).contains("lost its Raft log", "metadata replace-voter " + victim);
             cluster.awaitLive(1, 2, 3);
-            change(broken, remove(victim));
-            assertThat(ids(change(broken, add(victim)))).containsExactly(1, 2, 3);
-            TestCluster.await("it votes", broken::isVoting);
-            assertThat(cluster.dir(victim).resolve("retired/store")).isDirectory();
+            writeThrough(broken);
+            long index = broken.session.image().index();
+            TestCluster.await(
+                    "it is refilled",
+                    () -> broken.node
+                            .quorum()
+                            .filter(voter -> voter.image().index() >= index)
+                            .isPresent());
+            cluster.brokers.get(first).kill();
+            writeThrough(broken);
+            assertThat(broken.fatal).isEmpty();
         }
     }
 

@@ -50,6 +50,12 @@ class ReplicaMetadataApplierTest {
         public void remove(PartitionId partition, TopicPartition name) {}
 
         @Override
+        public void topicRemoved(TopicId topic) {}
+
+        @Override
+        public void imageReplaced(ClusterImage whole) {}
+
+        @Override
         public void removeUnknown(Map<PartitionId, DirectoryId> known) {}
     }
 

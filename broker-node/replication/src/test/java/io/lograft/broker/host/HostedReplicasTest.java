@@ -38,6 +38,8 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataBackupRestorer;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -433,22 +435,93 @@ final class HostedReplicasTest {
         assertThat(files.exists(SET_ASIDE + "/00000000000000000001.log")).isTrue();
 
         deleteInMetadata();
+        broker.replicas.topicRemoved(OLD.id().topic());
         broker.remove(OLD);
         assertThat(files.exists(SET_ASIDE)).isFalse();
     }
 
     @Test
-    void aLogThatWasSetAsideGoesIfItsTopicWasDeletedWhileTheBrokerWasDown() throws IOException {
+    void aLogThatWasSetAsideGoesAfterTheDelayIfItsTopicWasDeletedWhileTheBrokerWasDown() throws IOException {
+        placeInMetadata(List.of(1, 2), List.of(2));
         restartWithADoubtfulEnd();
         broker.configure(behindALeader(false));
         broker.start();
         assertThat(files.exists(SET_ASIDE)).isTrue();
 
         deleteInMetadata();
+        admitWithoutReplicas();
+        assertThat(folders()).isNotEmpty().allMatch(name -> name.endsWith("-unclaimed"));
+
+        deleteUnclaimedUpTo(Long.MAX_VALUE);
+        assertThat(folders()).isEmpty();
+    }
+
+    // ---- logs that the metadata merely lacks
+
+    private List<String> folders() throws IOException {
+        return files.list("").stream().filter(files::isDirectory).toList();
+    }
+
+    private void admitWithoutReplicas() {
+        broker.replicas.imageReplaced(broker.image);
         broker.replicas.removeUnknown(Map.of());
         broker.pass(0);
+    }
 
-        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
+    private void deleteUnclaimedUpTo(long wallMs) {
+        broker.replicas.deleteUnclaimedUpTo(wallMs);
+        broker.pass(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLogThatAWholeImageLacksOutlivesRestartsUntilItsDelayEnds(boolean isTopicGone) throws IOException {
+        placeInMetadata(List.of(2), List.of(2));
+        if (isTopicGone) {
+            deleteInMetadata();
+        }
+        long beforeMs = broker.metadataLoop.clock().wallMs();
+
+        broker.replicas.imageReplaced(broker.image);
+        broker.remove(OLD);
+        broker.start();
+        admitWithoutReplicas();
+        broker.pass(REVIEW_BACKOFF_MS);
+
+        deleteUnclaimedUpTo(beforeMs);
+        assertThat(folders()).singleElement().asString().startsWith("orders-0.").endsWith("-unclaimed");
+        deleteUnclaimedUpTo(beforeMs + 1_000);
+        assertThat(folders()).isEmpty();
+    }
+
+    @Test
+    void aLogWhoseRemovalTheBrokerSeesGoesAtOnceAlsoAfterAWholeImage() throws IOException {
+        placeInMetadata(List.of(1), List.of(1));
+        broker.replicas.imageReplaced(broker.image);
+
+        deleteInMetadata();
+        broker.remove(OLD);
+
+        assertThat(folders()).isEmpty();
+    }
+
+    @Test
+    void anUnclaimedLogStaysWhileDeletionsArePausedAndComesBackWithRestoredMetadata() throws IOException {
+        placeInMetadata(List.of(1), List.of(1));
+        ClusterImage backup = broker.image;
+        deleteInMetadata();
+        broker.start();
+        admitWithoutReplicas();
+        broker.image = MetadataBackupRestorer.of(backup, 1_800_000_000_000L);
+        deleteUnclaimedUpTo(Long.MAX_VALUE);
+        broker.start();
+
+        broker.replicas.reclaim(broker.replicas.recovered().resultNow(), LogConfig.DEFAULTS);
+        broker.pass(0);
+        broker.configure(OLD);
+
+        assertThat(folders()).containsExactly("orders-0");
+        assertRuns(OLD, 2);
     }
 
     @Test
@@ -616,6 +689,7 @@ final class HostedReplicasTest {
         assertThat(files.exists(REMOVED)).isTrue();
 
         deleteInMetadata();
+        broker.replicas.topicRemoved(OLD.id().topic());
         broker.pass(REVIEW_MS);
         assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
     }

@@ -16,6 +16,7 @@ import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -85,6 +86,11 @@ public final class AdminRequestFuzz {
         @Override
         public Set<BrokerId> stalled() {
             return Set.of();
+        }
+
+        @Override
+        public MetadataConflicts conflicts() {
+            return MetadataConflicts.NONE;
         }
 
         @Override

@@ -25,7 +25,7 @@ public enum Mutation {
     /** A follower keeps what it was told to truncate, and takes that for the leader's batches. */
     TRUNCATION_SKIPPED(Invariant.R3, 60),
     /** A new follower truncates to its high watermark instead of asking where the logs agree. */
-    TRUNCATE_TO_HIGH_WATERMARK(Invariant.R8, 10),
+    TRUNCATE_TO_HIGH_WATERMARK(Invariant.P3, 40),
     /** Retention takes what is only appended for committed. */
     RETENTION_ABOVE_HIGH_WATERMARK(Invariant.P3, 40),
     /** Replicas say that a log start is recorded which they only have in memory, until the next checkpoint. */
@@ -39,9 +39,9 @@ public enum Mutation {
     /** See {@link JournalMistake#REUSED_TOO_EARLY}. */
     JOURNAL_REUSED_TOO_EARLY(Invariant.P3, 100),
     /** See {@link JournalMistake#NOT_REPLAYED}. */
-    JOURNAL_NOT_REPLAYED(Invariant.P3, 40),
+    JOURNAL_NOT_REPLAYED(Invariant.R6, 40),
     /** See {@link JournalMistake#MARK_KEPT}. */
-    JOURNAL_MARK_KEPT(Invariant.P3, 150),
+    JOURNAL_MARK_KEPT(Invariant.R6, 150),
 
     // ---- compaction
     /** Compaction takes records that are only flushed for committed. */

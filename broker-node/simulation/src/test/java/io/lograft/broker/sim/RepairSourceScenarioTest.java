@@ -152,6 +152,8 @@ class RepairSourceScenarioTest {
     private String archive(int number, byte[] segment) throws IOException {
         String folder = "events-0." + partition().topic() + "." + number + "-kept";
         files(2).createDirectory(folder);
+        AtomicFileIo.replace(
+                files(2), folder + "/partition.metadata", AtomicFileIo.read(files(2), "events-0/partition.metadata"));
         AtomicFileIo.replace(files(2), folder + SEGMENT, segment);
         return folder + SEGMENT;
     }

@@ -174,7 +174,7 @@ public final class SimProcess implements SimThreads.Processor {
                         ? new JournalConfig(id() * WriteAheadJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
                         : new JournalConfig(0),
                 new BrokerReplicationStack.Maintenance(
-                        2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub()));
+                        2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub(), 1_000));
     }
 
     // ---- its threads

@@ -5,6 +5,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterSet;
@@ -105,5 +106,10 @@ final class SimVoter implements MetadataQuorumAccess {
     @Override
     public CompletableFuture<Boolean> transferLeadership(long timeoutMs, Set<BrokerId> avoided) {
         return CompletableFuture.completedFuture(quorum.handOver(term, avoided));
+    }
+
+    @Override
+    public ImageDigest.Comparison compare(ImageDigest other) {
+        return ImageDigest.Comparison.UNKNOWN;
     }
 }

@@ -236,7 +236,8 @@ final class BrokerConfigBuilder {
                 max > min,
                 QuorumSettingTable.ELECTION_TIMEOUT_MAX,
                 "above metadata.election.timeout.min.ms (" + min + ")");
-        QuorumTimings timings = usual.withElectionTimeout(min, max);
+        QuorumTimings timings =
+                usual.withElectionTimeout(min, max).withRestartWait(values.value(QuorumSettingTable.RESTART_WAIT));
         return new MetadataQuorumConfig(
                 values.value(BrokerConfigKeys.METADATA_DIR),
                 voters,
@@ -295,7 +296,8 @@ final class BrokerConfigBuilder {
                         values.value(StorageSettingTable.MOVE_BYTES_PER_SECOND),
                         new ScrubConfig(
                                 values.value(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
-                                values.value(StorageSettingTable.SCRUB_INTERVAL_MS))));
+                                values.value(StorageSettingTable.SCRUB_INTERVAL_MS)),
+                        values.value(RetentionSettingTable.UNCLAIMED_RETENTION)));
     }
 
     private CleanerConfig cleaner() throws ConfigException {

@@ -10,6 +10,11 @@ import java.time.Duration;
  * @param retentionCheckInterval how often the broker checks for expired segments
  * @param cleaner the limits of compaction
  * @param moveBytesPerSecond how fast a replica is copied from one directory to another
+ * @param unclaimedRetention how long a log is kept that the metadata merely lacks
  */
 public record LogMaintenanceConfig(
-        Duration retentionCheckInterval, CleanerConfig cleaner, long moveBytesPerSecond, ScrubConfig scrub) {}
+        Duration retentionCheckInterval,
+        CleanerConfig cleaner,
+        long moveBytesPerSecond,
+        ScrubConfig scrub,
+        Duration unclaimedRetention) {}

@@ -19,6 +19,7 @@ import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.host.LogDirectoryRegistry;
+import io.lograft.broker.host.MetadataCopyKeeper;
 import io.lograft.broker.host.RepairService;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
@@ -85,7 +86,8 @@ public final class BrokerReplicationStack {
             long checkpointMs,
             long retentionCheckMs,
             long moveBytesPerSecond,
-            ScrubConfig scrub) {}
+            ScrubConfig scrub,
+            long unclaimedRetentionMs) {}
 
     /**
      * The injected threads, clock, network, disks and callbacks.
@@ -130,6 +132,7 @@ public final class BrokerReplicationStack {
     private final HostedReplicas replicas;
     private final DirectoryMoveScheduler moves;
     private final RepairService repairs;
+    private final MetadataCopyKeeper metadataCopies;
     private final BrokerStartup startup;
     private final PeerReachabilityMonitor links;
     private final BrokerHealthSampler vitals;
@@ -192,7 +195,11 @@ public final class BrokerReplicationStack {
         followers.verifyBy(repairs::verify);
         replicas.repairBy(repairs);
         ReplicaMetadataApplier feed = new ReplicaMetadataApplier(self, replicas, settings.defaults());
-        startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
+        metadataCopies = new MetadataCopyKeeper(session, loop, hosts);
+        session.addListener(metadataCopies);
+        session.reportLogsFrom(metadataCopies::report);
+        startup = new BrokerStartup(
+                session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders, metadataCopies), readiness);
         relay.attach(startup);
     }
 
@@ -263,6 +270,12 @@ public final class BrokerReplicationStack {
         vitals.start();
         startup.begin(settings.defaults().log(), mayJoin);
         loop.scheduleEvery(settings.maintenance().checkpointMs(), hosts::checkpoint);
+        long unclaimedMs = settings.maintenance().unclaimedRetentionMs();
+        loop.scheduleEvery(Math.clamp(unclaimedMs, 1_000, 60_000), () -> {
+            if (clocks.isTrusted()) {
+                replicas.deleteUnclaimedUpTo(clocks.wallMs() - unclaimedMs);
+            }
+        });
         repairs.start();
     }
 
@@ -278,6 +291,8 @@ public final class BrokerReplicationStack {
         repairs.stop();
         moves.close();
         leaders.close();
+        // The write is queued before the logs are closed, on the same threads.
+        var unused = metadataCopies.write();
         return replicas.stopCleanly();
     }
 

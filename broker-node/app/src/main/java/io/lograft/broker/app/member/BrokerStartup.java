@@ -8,6 +8,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LogDirectoryRegistry;
 import io.lograft.broker.host.LogDirectoryStatusReporter;
+import io.lograft.broker.host.MetadataCopyKeeper;
 import io.lograft.broker.host.RecoveredLogs;
 import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.life.ReplicaLifecycle;
@@ -54,9 +55,11 @@ final class BrokerStartup implements MetadataImageListener {
     private final LogDirectoryStatusReporter reporter;
     private final ReplicaMetadataApplier feed;
     private final FollowerToLeaderStreams leaders;
+    private final MetadataCopyKeeper metadataCopies;
     private final BrokerReadiness readiness;
 
     private CompletableFuture<Void> mayJoin;
+    private LogConfig logConfig;
     private long brokerEpoch = -1;
     private long unfencedEpoch = -1;
     private boolean allowsInventoryFiles;
@@ -66,7 +69,8 @@ final class BrokerStartup implements MetadataImageListener {
             LogDirectoryRegistry hosts,
             HostedReplicas replicas,
             ReplicaMetadataApplier feed,
-            FollowerToLeaderStreams leaders) {}
+            FollowerToLeaderStreams leaders,
+            MetadataCopyKeeper metadataCopies) {}
 
     BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
         this.self = session.registration().id();
@@ -77,6 +81,7 @@ final class BrokerStartup implements MetadataImageListener {
         this.reporter = new LogDirectoryStatusReporter(session, loop, hosts);
         this.feed = parts.feed();
         this.leaders = parts.leaders();
+        this.metadataCopies = parts.metadataCopies();
         this.readiness = readiness;
     }
 
@@ -88,6 +93,7 @@ final class BrokerStartup implements MetadataImageListener {
      */
     void begin(LogConfig logConfig, CompletableFuture<Void> mayJoin) {
         this.mayJoin = mayJoin;
+        this.logConfig = logConfig;
         // This listener comes first, so that the unfencing is stored before a replica runs and can join an ISR.
         session.addListener(this);
         session.addListener(feed);
@@ -126,8 +132,15 @@ final class BrokerStartup implements MetadataImageListener {
         } else {
             replicas.recovered()
                     .thenAcceptBoth(
-                            current, (result, nothing) -> whileCurrent(epoch, () -> offerMovedLogs(epoch, result)));
+                            current, (result, nothing) -> whileCurrent(epoch, () -> compareMetadata(epoch, result)));
         }
+    }
+
+    private void compareMetadata(long epoch, Map<DirectoryId, RecoveredLogs> result) {
+        metadataCopies
+                .compare()
+                .thenCompose(compared -> replicas.reclaim(result, logConfig))
+                .thenRun(() -> whileCurrent(epoch, () -> offerMovedLogs(epoch, result)));
     }
 
     /** An outdated registration must not be recorded in the directories over a newer one. */

@@ -43,7 +43,8 @@ public final class ReplicationStackSettingsFactory {
                         CHECKPOINT_MS,
                         storage.maintenance().retentionCheckInterval().toMillis(),
                         storage.maintenance().moveBytesPerSecond(),
-                        storage.maintenance().scrub()));
+                        storage.maintenance().scrub(),
+                        storage.maintenance().unclaimedRetention().toMillis()));
     }
 
     /** Returns the defaults of replicas, before the broker has an epoch. */

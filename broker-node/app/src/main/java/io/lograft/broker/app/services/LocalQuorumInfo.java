@@ -1,6 +1,7 @@
 package io.lograft.broker.app.services;
 
 import io.lograft.broker.service.quorum.QuorumDescriber;
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.model.BrokerId;
@@ -33,5 +34,10 @@ record LocalQuorumInfo(GrpcServiceFactory.Parts parts) implements QuorumDescribe
     @Override
     public Map<BrokerId, Long> wrongClocks() {
         return parts.controller().wrongClocks();
+    }
+
+    @Override
+    public MetadataConflicts conflicts() {
+        return parts.controller().conflicts();
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class SettingsReferenceTest {
     /** These read or write other formats, in which some of the same words are keys. */
     private static final Set<String> OTHER_FORMATS =
-            Set.of("MetaPropertiesFile.java", "QuorumDirectory.java", "KafkaListenerTranslator.java");
+            Set.of("MetaPropertiesFile.java", "VoterIdentityFile.java", "KafkaListenerTranslator.java");
 
     @Test
     void theShippedFileFollowsFromTheTable() throws IOException {

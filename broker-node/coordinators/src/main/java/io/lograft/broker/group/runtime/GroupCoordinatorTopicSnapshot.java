@@ -18,8 +18,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * Gives the group coordinator the topics and partitions of one snapshot of the cluster metadata. Only leader epochs
- * and mirrors come from the newest metadata, because their changes create no new instance. The list of topic names is
+ * Gives the group coordinator the topics and partitions of one snapshot of the cluster metadata. Only leader epochs,
+ * mirrors and the confirmation of the metadata come from the newest metadata, because their changes create no new instance. The list of topic names is
  * built on first use; all other fields are immutable.
  */
 final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
@@ -86,6 +86,11 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     @Override
     public boolean areDeletionsPaused() {
         return image.areDeletionsPaused();
+    }
+
+    @Override
+    public boolean isUnconfirmed() {
+        return newest.get().isUnconfirmed();
     }
 
     @Override

@@ -241,20 +241,29 @@ public final class LogDirectory implements AutoCloseable {
         if (files.readTopic().isEmpty()) {
             throw new CorruptLogException(folder.name(), 0, 0, "partition.metadata does not identify its topic");
         }
-        return recovery(log).open(folder.partition(), config, nowMs);
+        return recovery(log, lastStop.isClean()).open(folder.partition(), config, nowMs);
     }
 
-    private LogRecovery recovery(InventoryEntry log) {
+    /** Gives an unclaimed log this free name, durably, and returns its entry for {@link #openReclaimed}. */
+    public InventoryEntry reclaim(LogFolder unclaimed, TopicPartition name) throws IOException {
+        journals.keepFor(unclaimed.name());
+        inventory.rename(inventory.refresh(unclaimed), LogFolder.inUse(name));
+        return inventory.refresh(LogFolder.inUse(name));
+    }
+
+    /** Opens a reclaimed log as after a crash, because it was set aside without a flush. */
+    public PartitionLog openReclaimed(InventoryEntry log, LogConfig config, long nowMs) throws IOException {
+        return recovery(log, false).open(log.folder().partition(), config, nowMs);
+    }
+
+    private LogRecovery recovery(InventoryEntry log, boolean wasClosedCleanly) {
         InventoryEntry.Offsets offsets = log.offsets();
         return new LogRecovery(
                 store,
                 log.folder().name(),
                 journals,
                 new LogCheckpoints(
-                        lastStop.isClean(),
-                        offsets.recoveryPoint(),
-                        offsets.highWatermark(),
-                        offsets.logStartOffset()));
+                        wasClosedCleanly, offsets.recoveryPoint(), offsets.highWatermark(), offsets.logStartOffset()));
     }
 
     /**
@@ -275,8 +284,8 @@ public final class LogDirectory implements AutoCloseable {
                     repaired.stream().map(TopicPartition::toString).collect(Collectors.joining("\n")));
             LogRecovery.Archive archive =
                     offset -> new LogFolderFiles(store, name.toString()).archiveFrom(name, offset);
-            return Optional.of(
-                    recovery(inventory.refresh(LogFolder.inUse(name))).repair(damage, archive, nowMs));
+            return Optional.of(recovery(inventory.refresh(LogFolder.inUse(name)), lastStop.isClean())
+                    .repair(damage, archive, nowMs));
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -37,21 +38,46 @@ public final class SetAsideLogs {
      * LogDirectory#writeRemovals} must follow.
      */
     public Optional<LogFolder> add(TopicPartition name, TopicId topic, LogFolder.State reason) throws IOException {
-        LogFolder folder = LogFolder.inUse(name);
+        return add(LogFolder.inUse(name), folder -> LogFolder.setAside(store, folder, name, topic, reason));
+    }
+
+    /** Sets a log aside as unclaimed from this time on, like {@link #add}. It may be set aside already. */
+    public Optional<LogFolder> addUnclaimed(LogFolder log, TopicId topic, long wallMs) throws IOException {
+        long second = TimeUnit.MILLISECONDS.toSeconds(wallMs);
+        return add(
+                log,
+                folder -> LogFolder.setAside(store, folder, log.partition(), topic, LogFolder.State.UNCLAIMED, second));
+    }
+
+    /** Passes an unclaimed log on to the review of removed logs. */
+    public void markRemoved(LogFolder log) throws IOException {
+        TopicId topic = log.topic().orElseThrow();
+        add(log, folder -> LogFolder.setAside(store, folder, log.partition(), topic, LogFolder.State.REMOVED));
+    }
+
+    private interface Rename {
+        LogFolder of(String folder) throws IOException;
+    }
+
+    private Optional<LogFolder> add(LogFolder folder, Rename rename) throws IOException {
         if (!store.exists(folder.name())) {
             inventory.remove(folder);
             return Optional.empty();
         }
-        return Optional.of(move(inventory.refresh(folder), name, topic, reason));
+        return Optional.of(move(inventory.refresh(folder), rename));
     }
 
-    private LogFolder move(InventoryEntry log, TopicPartition name, TopicId topic, LogFolder.State reason)
-            throws IOException {
+    private LogFolder move(InventoryEntry log, Rename rename) throws IOException {
         journals.keepFor(log.folder().name());
-        LogFolder renamed = LogFolder.setAside(store, log.folder().name(), name, topic, reason);
+        LogFolder renamed = rename.of(log.folder().name());
         inventory.remove(log.folder());
         inventory.put(log.movedTo(renamed));
         return renamed;
+    }
+
+    /** Returns the logs that the broker deletes after a delay. */
+    public List<LogFolder> unclaimed() throws IOException {
+        return LogFolder.list(store, LogFolder.State.UNCLAIMED::equals);
     }
 
     /** Returns the damaged and the removed logs, which the broker deletes once no replica needs them. */
@@ -69,7 +95,7 @@ public final class SetAsideLogs {
             if (log.state() == LogFolder.State.DAMAGED
                     && log.folder().id().equals(Optional.of(new PartitionId(topic, name.partition())))
                     && new LogFolderFiles(store, log.folder().name()).readLastEpoch() < uncleanEpoch) {
-                kept.add(move(log, name, topic, LogFolder.State.KEPT));
+                kept.add(move(log, folder -> LogFolder.setAside(store, folder, name, topic, LogFolder.State.KEPT)));
             }
         }
         return kept;
@@ -83,7 +109,7 @@ public final class SetAsideLogs {
 
     /**
      * Returns the folders from which a repair may take a partition's batches: its logs that are set aside, and a lost or
-     * unclaimed one. A log of an unknown topic is none of them, because it may be from a former topic of that name.
+     * idle one. A log of an unknown topic is none of them, because it may be from a former topic of that name.
      *
      * @param running the folders of running replicas
      */

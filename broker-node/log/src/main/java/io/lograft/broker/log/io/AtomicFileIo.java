@@ -53,6 +53,12 @@ public final class AtomicFileIo {
         store.syncDirectory(parent(path));
     }
 
+    /** Like {@link #replace}, for a file that only its owner may read. */
+    public static void replacePrivate(FileStore store, String path, byte[] content) throws IOException {
+        store.createPrivate(path + ".tmp");
+        replace(store, path, content);
+    }
+
     /** The directory that holds the path. */
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');

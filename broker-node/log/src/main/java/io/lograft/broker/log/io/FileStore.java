@@ -30,6 +30,14 @@ public interface FileStore {
 
     LogFile open(String path, OpenMode mode) throws IOException;
 
+    /**
+     * Creates an empty file that only its owner can read, in place of any that is there. It keeps these permissions when
+     * it is opened with {@link OpenMode#REPLACE}. A store without permissions creates an ordinary file.
+     */
+    default void createPrivate(String path) throws IOException {
+        open(path, OpenMode.REPLACE).close();
+    }
+
     /** Returns true if a file or directory exists at the path. Throws if that cannot be determined. */
     boolean exists(String path) throws IOException;
 

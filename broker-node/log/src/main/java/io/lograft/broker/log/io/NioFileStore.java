@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
@@ -120,14 +123,25 @@ public final class NioFileStore implements FileStore {
         }
     }
 
-    private FileChannel emptied(String path) throws IOException {
+    @Override
+    public void createPrivate(String path) throws IOException {
+        delete(path);
+        openFiles
+                .openWithEviction(() -> emptied(
+                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))
+                .close();
+    }
+
+    private FileChannel emptied(String path, FileAttribute<?>... attributes) throws IOException {
         try {
             return FileChannel.open(
                     resolve(path),
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING);
+                    Set.of(
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.TRUNCATE_EXISTING),
+                    attributes);
         } catch (IOException e) {
             throw classify(e);
         }

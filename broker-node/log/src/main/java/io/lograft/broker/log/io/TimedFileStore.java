@@ -103,6 +103,11 @@ public final class TimedFileStore implements FileStore {
     }
 
     @Override
+    public void createPrivate(String path) throws IOException {
+        store.createPrivate(path);
+    }
+
+    @Override
     public boolean delete(String path) throws IOException {
         return store.delete(path);
     }

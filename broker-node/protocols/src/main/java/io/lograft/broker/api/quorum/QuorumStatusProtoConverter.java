@@ -4,12 +4,14 @@ import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.service.quorum.QuorumView;
 import io.lograft.broker.service.quorum.QuorumView.VoterView;
 import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.BrokerClock;
 import io.lograft.proto.v1.DescribeQuorumRequest;
 import io.lograft.proto.v1.DescribeQuorumResponse;
 import io.lograft.proto.v1.VoterState;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -28,7 +30,10 @@ public final class QuorumStatusProtoConverter {
                 .setTerm(view.term())
                 .setCommitIndex(view.commitIndex())
                 .setAppliedIndex(view.appliedIndex())
-                .setSnapshotIndex(view.snapshotIndex());
+                .setSnapshotIndex(view.snapshotIndex())
+                .addAllDifferingVoters(numbers(view.conflicts().differingVoters()))
+                .addAllBrokersWithNewerMetadata(numbers(view.conflicts().withNewerMetadata()))
+                .addAllBrokersWithUnknownLogs(numbers(view.conflicts().withUnknownLogs()));
         for (VoterView voter : view.voters()) {
             response.addVoters(VoterState.newBuilder()
                     .setBrokerId(voter.broker().value())
@@ -64,7 +69,19 @@ public final class QuorumStatusProtoConverter {
                                 voter.getStalled(),
                                 voter.getDirectoryId()))
                         .toList(),
-                wrongClocks);
+                wrongClocks,
+                new MetadataConflicts(
+                        ids(response.getDifferingVotersList()),
+                        ids(response.getBrokersWithNewerMetadataList()),
+                        ids(response.getBrokersWithUnknownLogsList())));
+    }
+
+    private static List<Integer> numbers(List<BrokerId> ids) {
+        return ids.stream().map(BrokerId::value).toList();
+    }
+
+    private static List<BrokerId> ids(List<Integer> numbers) {
+        return numbers.stream().map(BrokerId::new).toList();
     }
 
     /** Returns a call that fetches another broker's local view of the quorum. */

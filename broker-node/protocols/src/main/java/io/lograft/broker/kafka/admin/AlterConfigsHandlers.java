@@ -56,6 +56,7 @@ public final class AlterConfigsHandlers {
      */
     private static final Set<String> KEPT_UNLESS_NAMED = Set.of(
             RetentionSettingTable.DELETIONS_PAUSED.key(),
+            RetentionSettingTable.UNCONFIRMED_METADATA.key(),
             TopicSettingTable.FLUSH_MODE.key(),
             RemoteStorageSettingTable.REMOTE_STORAGE.topicKey(),
             TopicSettingTable.READ_ONLY.topicKey());

@@ -69,7 +69,8 @@ public final class AutoTopicCreator {
         if (caller.authorize(Operation.CREATE, Resource.topic(name)).isPresent()) {
             return Errors.TOPIC_AUTHORIZATION_FAILED;
         }
-        if (inFlight.size() < IN_FLIGHT_MAX
+        if (!changes.isMetadataUnconfirmed()
+                && inFlight.size() < IN_FLIGHT_MAX
                 && caller.delayMs(Quota.Kind.CONTROLLER_MUTATION_RATE) == 0
                 && inFlight.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);

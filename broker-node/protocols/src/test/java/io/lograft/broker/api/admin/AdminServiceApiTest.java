@@ -22,6 +22,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -320,6 +321,11 @@ final class AdminServiceApiTest {
         @Override
         public Set<BrokerId> stalled() {
             return Set.of(new BrokerId(2));
+        }
+
+        @Override
+        public MetadataConflicts conflicts() {
+            return MetadataConflicts.NONE;
         }
 
         @Override

@@ -6,7 +6,10 @@ import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.ratis.MetadataRevision;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -92,6 +95,20 @@ final class ManyTopicsTest {
     void eachTopicHasItsOwnOutcome() {
         assertThat(create(List.of("a", "no name", ServedBroker.TOPIC, "b"), 1, false))
                 .containsExactly(Errors.NONE, Errors.INVALID_TOPIC_EXCEPTION, Errors.TOPIC_ALREADY_EXISTS, Errors.NONE);
+    }
+
+    @Test
+    void noTopicIsCreatedAutomaticallyWhileTheMetadataIsUnconfirmed() {
+        broker.metadata()
+                .submit(new MetadataCommand.AlterSettings(
+                        SettingsOwner.ALL_BROKERS, new MetadataRevision(1, 1).asUnconfirmed(), new TreeSet<>(), false));
+        MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(true);
+        request.topics().add(new MetadataRequestTopic().setName(NAMES.getFirst()));
+
+        assertThat(((MetadataResponseData) broker.ask(ApiKeys.METADATA, request)).topics())
+                .map(topic -> Errors.forCode(topic.errorCode()))
+                .containsExactly(Errors.LEADER_NOT_AVAILABLE);
+        assertThat(broker.submitted()).isEmpty();
     }
 
     @Test

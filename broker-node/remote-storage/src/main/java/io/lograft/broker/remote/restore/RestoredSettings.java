@@ -11,6 +11,7 @@ import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -52,6 +53,7 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
             // The files of this cluster's brokers apply, not those of the lost ones.
             missing.keySet().removeIf(key -> DurabilityDefaults.ofFileKey(key).isPresent());
             missing.keySet().removeAll(CONNECTION_LIMITS);
+            missing.remove(RetentionSettingTable.UNCONFIRMED_METADATA.key());
             if (owner.kind() != SettingsOwner.Kind.BROKER && !missing.isEmpty()) {
                 commands.add(new MetadataCommand.AlterSettings(owner, missing, new TreeSet<>(), false));
             }

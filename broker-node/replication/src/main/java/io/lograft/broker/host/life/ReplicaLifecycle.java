@@ -8,6 +8,7 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -529,6 +530,16 @@ public final class ReplicaLifecycle {
                         location().map(ReplicaLocation::id).stream(),
                         idleFiles.values().stream().flatMap(files -> files.id().stream()))
                 .toList();
+    }
+
+    /** Returns the places where a replica may have files under this name that are not being deleted. */
+    public List<ReplicaLocation> locationsWithFiles() {
+        List<ReplicaLocation> all = new ArrayList<>();
+        location().filter(known -> state != State.CHOOSING && !isDropped).ifPresent(all::add);
+        idleFiles.forEach((directory, files) -> files.id()
+                .filter(id -> !files.isBeingDeleted())
+                .ifPresent(id -> all.add(new ReplicaLocation(id, directory))));
+        return all;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lograft.broker.service.quorum;
 
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.model.BrokerId;
 import java.util.Map;
@@ -29,6 +30,9 @@ public final class QuorumDescriber {
          * Brokers whose clocks are wrong, with the milliseconds that they are ahead; only the controller knows of any.
          */
         Map<BrokerId, Long> wrongClocks();
+
+        /** Returns the brokers that contradict the metadata; only the controller knows of any. */
+        MetadataConflicts conflicts();
     }
 
     /** Queries another broker for its view of the quorum. */
@@ -59,6 +63,9 @@ public final class QuorumDescriber {
 
     /** The view of this broker's voter, empty where it does not vote. */
     public Optional<QuorumView> localView() {
-        return localState.status().map(status -> QuorumView.of(status, localState.stalled(), localState.wrongClocks()));
+        return localState
+                .status()
+                .map(status ->
+                        QuorumView.of(status, localState.stalled(), localState.wrongClocks(), localState.conflicts()));
     }
 }

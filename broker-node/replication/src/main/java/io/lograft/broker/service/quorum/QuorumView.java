@@ -1,5 +1,6 @@
 package io.lograft.broker.service.quorum;
 
+import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.model.BrokerId;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param snapshotIndex the log index of the newest metadata snapshot, -1 for none
  * @param wrongClocks brokers whose clocks are wrong, with the milliseconds that they are ahead; only the leader knows
  *     of any
+ * @param conflicts only the leader knows of any
  */
 public record QuorumView(
         Optional<BrokerId> leader,
@@ -25,7 +27,8 @@ public record QuorumView(
         long appliedIndex,
         long snapshotIndex,
         List<VoterView> voters,
-        SortedMap<BrokerId, Long> wrongClocks) {
+        SortedMap<BrokerId, Long> wrongClocks,
+        MetadataConflicts conflicts) {
 
     /**
      * A voter.
@@ -50,7 +53,8 @@ public record QuorumView(
         }
     }
 
-    static QuorumView of(QuorumStatus status, Set<BrokerId> stalled, Map<BrokerId, Long> wrongClocks) {
+    static QuorumView of(
+            QuorumStatus status, Set<BrokerId> stalled, Map<BrokerId, Long> wrongClocks, MetadataConflicts conflicts) {
         return new QuorumView(
                 status.leader(),
                 status.term(),
@@ -66,6 +70,7 @@ public record QuorumView(
                                 stalled.contains(voter.broker()),
                                 voter.voter().directoryId()))
                         .toList(),
-                new TreeMap<>(wrongClocks));
+                new TreeMap<>(wrongClocks),
+                conflicts);
     }
 }

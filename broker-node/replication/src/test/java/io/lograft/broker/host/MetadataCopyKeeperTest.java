@@ -1,0 +1,201 @@
+package io.lograft.broker.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataBackupRestorer;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataRevision;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The copies of the metadata in a broker's log directories. */
+final class MetadataCopyKeeperTest {
+    private final HostFixture broker = new HostFixture();
+    private MetadataCopyKeeper keeper;
+    private int topicCount;
+
+    @BeforeEach
+    void formCluster() {
+        broker.carryOut(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        broker.carryOut(new MetadataCommand.RegisterBroker(
+                HostFixture.SELF,
+                new UUID(1, 1),
+                "cluster",
+                new BrokerAddress("host", 1, ""),
+                List.of(broker.first.id, broker.second.id),
+                true));
+        broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
+    }
+
+    private CompletableFuture<Void> start() throws IOException {
+        broker.start();
+        keeper = new MetadataCopyKeeper(broker, broker.metadataLoop, broker.hosts);
+        CompletableFuture<Void> compared = keeper.compare();
+        broker.pass(1_000);
+        return compared;
+    }
+
+    private void change(MetadataCommand command) {
+        ClusterImage before = broker.image;
+        List<MetadataRecord> records = MetadataCommandDispatcher.decide(before, before.index() + 1, command)
+                .records();
+        broker.image = before.apply(before.index() + 1, records);
+        keeper.imageChanged(before, broker.image, Optional.of(records));
+    }
+
+    private DesiredReplicaState createTopic() {
+        String name = "topic" + ++topicCount;
+        change(new MetadataCommand.CreateTopic(
+                new TopicId(1, topicCount),
+                name,
+                1,
+                1,
+                new TreeMap<>(),
+                new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                0,
+                false,
+                false));
+        return new DesiredReplicaState(
+                new PartitionId(new TopicId(1, topicCount), 0),
+                new TopicPartition(name, 0),
+                LogConfig.DEFAULTS,
+                ProduceRules.of(1 << 20),
+                new PartitionLeaderAndIsr(
+                        HostFixture.SELF,
+                        2,
+                        Optional.empty(),
+                        0,
+                        0,
+                        List.of(new PartitionLeaderAndIsr.Member(HostFixture.SELF, 2, true, false, true)),
+                        1,
+                        FlushMode.COMMIT,
+                        -1));
+    }
+
+    private static ClusterImage copyIn(HostFixture.TestDisk disk) throws IOException {
+        return MetadataCopyFile.read(disk.files).orElseThrow().image();
+    }
+
+    private void restore(ClusterImage backup) {
+        broker.image =
+                MetadataBackupRestorer.of(MetadataRevision.of(backup).markUnconfirmed(backup), 1_800_000_000_000L);
+    }
+
+    @Test
+    void aLogIsInTheDurableCopyBeforeItExists() throws IOException {
+        start();
+
+        broker.configure(createTopic());
+        broker.first.files.crash(FaultyFileStore.Loss.ALL, 0);
+
+        assertThat(broker.first.files.exists("topic1-0")).isTrue();
+        assertThat(copyIn(broker.first).topic("topic1")).isPresent();
+        assertThat(copyIn(broker.second).topic("topic1")).isEmpty();
+    }
+
+    @Test
+    void aSettingReachesEachDirectorySoonButProducerIdsCauseNoWrite() throws IOException {
+        start();
+        change(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("log.retention.ms", "77")), new TreeSet<>(), false));
+        ClusterImage withSetting = broker.image;
+        broker.pass(200);
+
+        change(new MetadataCommand.AllocateProducerIds(new BrokerRef(HostFixture.SELF, 2), 10));
+        broker.pass(60_000);
+
+        assertThat(broker.image.nextProducerId()).isEqualTo(10);
+        assertThat(List.of(copyIn(broker.first), copyIn(broker.second))).containsOnly(withSetting);
+    }
+
+    @Test
+    void aCopyThatIsNewerThanRestoredMetadataIsReportedAndKeptUntilDeletionsResume() throws IOException {
+        start();
+        ClusterImage backup = broker.image;
+        createTopic();
+        broker.pass(1_000);
+        restore(backup);
+
+        start();
+        start();
+        assertThat(keeper.report().orElseThrow().getHasNewerMetadata()).isTrue();
+        assertThat(copyIn(broker.first).topic("topic1")).isPresent();
+
+        change(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(Set.of("deletions.paused")), false));
+        broker.pass(1_000);
+        assertThat(keeper.report()).isEmpty();
+        assertThat(copyIn(broker.first)).isEqualTo(broker.image);
+        assertThat(broker.first.files.exists(MetadataCopyFile.FORMER_NAME)).isTrue();
+    }
+
+    @Test
+    void aCopyThatDiffersOnlyInItsBrokersIsNotNewer() throws IOException {
+        start();
+        ClusterImage backup = broker.image;
+        change(new MetadataCommand.FenceBrokers(List.of(new BrokerRef(HostFixture.SELF, 2))));
+        broker.pass(1_000);
+        assertThat(copyIn(broker.first).index()).isGreaterThan(backup.index());
+        restore(backup);
+
+        start();
+
+        assertThat(keeper.report().orElseThrow().getHasNewerMetadata()).isFalse();
+    }
+
+    @Test
+    void withoutACopyALogThatTheRestoredMetadataLacksIsReported() throws IOException {
+        start();
+        ClusterImage backup = broker.image;
+        broker.configure(createTopic());
+        broker.first.files.delete(MetadataCopyFile.NAME);
+        restore(backup);
+
+        start();
+
+        assertThat(keeper.report().orElseThrow().getHasUnknownLogs()).isTrue();
+    }
+
+    @Test
+    void theBrokerWaitsForAPauseIfTheQuorumHasGoneBack() throws IOException {
+        start();
+        ClusterImage old = broker.image;
+        createTopic();
+        broker.pass(1_000);
+        broker.image = old;
+
+        CompletableFuture<Void> compared = start();
+
+        assertThat(compared).isNotDone();
+        assertThat(copyIn(broker.first).topic("topic1")).isPresent();
+        broker.carryOut(broker.submitted.getFirst());
+        assertThat(broker.image.isUnconfirmed()).isTrue();
+        assertThat(keeper.report().orElseThrow().getHasNewerMetadata()).isTrue();
+    }
+}
