@@ -324,7 +324,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    @Tag("slow")
+    @Tag("long")
     void needsAnInputOnlyToReadIt(Row row) throws Exception {
         InputStream closed = new InputStream() {
             @Override
@@ -346,7 +346,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    @Tag("slow")
+    @Tag("long")
     void saysThatItsOutputCannotBeWritten(Row row) throws Exception {
         for (String cause : List.of("No space left on device", "Bad file descriptor")) {
             assertThat(run(row, input(), broken(cause), null)).isEqualTo(Math.max(1, row.status));
@@ -363,7 +363,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    @Tag("slow")
+    @Tag("long")
     void needsNobodyWhoReadsItsNotes(Row row) throws Exception {
         assertThat(run(row, input(), null, broken("Bad file descriptor"))).isEqualTo(row.status);
         if (row.status == 0) {

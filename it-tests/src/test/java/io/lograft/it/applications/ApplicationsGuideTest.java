@@ -136,6 +136,7 @@ class ApplicationsGuideTest {
     }
 
     @Test
+    @Tag("long")
     void theRelaysWriteALateRowAndRepeatNone() throws Exception {
         Operator operator = new Operator(broker);
         operator.runs("topic create orders");

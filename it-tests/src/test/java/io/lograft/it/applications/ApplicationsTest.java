@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.testing.FreePorts;
+import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
@@ -21,15 +23,17 @@ import java.util.concurrent.Phaser;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The promises to applications that are slow or fail. Each test tells one story, which runs side by side for every
- * client and role, with their default options and {@link ScaledTime}.
+ * client and role, with their default options and {@link ScaledTime}. The gate runs fewer of them at once.
  *
  * <p>No record is skipped, and the work goes on. A process that joins or stops cleanly repeats no record, and logs
  * nothing. A fault repeats at most the records that were not committed before it, and is logged.
@@ -55,6 +59,8 @@ class ApplicationsTest {
     @TempDir
     Path root;
 
+    private String storyName;
+
     private interface Story {
         void tell(Application application) throws Exception;
     }
@@ -62,6 +68,11 @@ class ApplicationsTest {
     @BeforeAll
     static void install() throws Exception {
         programs = new Programs(installed);
+    }
+
+    @BeforeEach
+    void noteTheStory(TestInfo test) {
+        storyName = test.getDisplayName();
     }
 
     @Test
@@ -146,6 +157,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void aProcessIsFrozen() throws Exception {
         startBroker();
         forEach(ALL_ROLES, application -> {
@@ -211,6 +223,7 @@ class ApplicationsTest {
 
     /** The broker advertises nginx's address, so the SDK's connections pass it too. */
     @Test
+    @Tag("long")
     void aLongJobRunsOnceBehindNginx() throws Exception {
         int port = FreePorts.one();
         String address = "127.0.0.1:" + port;
@@ -232,6 +245,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void aStageHasManyResultsForEachRecordOfABacklog() throws Exception {
         startBroker();
         forEach(List.of(STAGE), application -> {
@@ -280,10 +294,16 @@ class ApplicationsTest {
         broker.startSome(List.of(), root, all.toArray(String[]::new));
     }
 
-    private static int applicationCount(List<Role> roles) {
-        return (int) roles.stream()
-                .flatMap(role -> Stream.of(Client.values()).filter(client -> client.has(role)))
-                .count();
+    private int applicationCount(List<Role> roles) {
+        return roles.stream().mapToInt(role -> clientsOf(role).size()).sum();
+    }
+
+    /** In the gate, the clients take turns: a story has two of them for groups, and one for each other role. */
+    private List<Client> clientsOf(Role role) {
+        List<Client> all = new ArrayList<>(
+                Stream.of(Client.values()).filter(client -> client.has(role)).toList());
+        Collections.rotate(all, storyName.hashCode() + role.ordinal());
+        return TestSize.of(all.subList(0, role == GROUP ? 2 : 1), all);
     }
 
     /** Tells the story with each client in each of these roles, and reports all that fail. */
@@ -292,9 +312,7 @@ class ApplicationsTest {
         try (Lograft cluster = Lograft.connect(broker.bootstrap());
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Role role : roles) {
-                for (Client client : Stream.of(Client.values())
-                        .filter(each -> each.has(role))
-                        .toList()) {
+                for (Client client : clientsOf(role)) {
                     String name = (client + "-" + role).toLowerCase(Locale.ROOT);
                     Future<?> outcome = threads.submit(() -> {
                         try (Application application = new Application(client, role, name, cluster, programs, root)) {

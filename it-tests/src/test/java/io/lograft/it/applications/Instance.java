@@ -80,8 +80,9 @@ final class Instance {
                 .toList();
     }
 
+    /** Leaves out that a process has waited for its first metadata, which it does if a busy machine starts it slowly. */
     String log() {
-        return read(log);
+        return read(log).replaceAll("(?m)^WARN no broker can be reached, .* gave no metadata within \\d+ ms\n", "");
     }
 
     private static String read(Path file) {

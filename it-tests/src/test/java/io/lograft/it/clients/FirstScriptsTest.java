@@ -71,6 +71,7 @@ class FirstScriptsTest {
 
     @ParameterizedTest
     @CsvSource({"python, mailer.py", "js, mailer.mjs"})
+    @Tag("long")
     void theWorkerHandlesARecord(String language, String file) throws Exception {
         broker.start(root, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
         PageProgram program = PageProgram.first("docs/guides/queue-workers.md", language);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Installs both packages from the checkout's last commit, with the guide's commands, in a folder outside the checkout. */
 @Tag("clients")
+@Tag("long")
 class GitInstallTest {
     private static final Duration WAIT = Duration.ofMinutes(5);
 

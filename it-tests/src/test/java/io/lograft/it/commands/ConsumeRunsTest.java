@@ -119,6 +119,7 @@ class ConsumeRunsTest {
     }
 
     @Test
+    @Tag("long")
     void aPartitionThatCameBetweenTwoRunsIsReadWhateverItsTimestamps() throws Exception {
         brokers.start(directory, "offsets.topic.num.partitions=1");
         cluster = Lograft.connect(brokers.bootstrap());

@@ -55,6 +55,7 @@ class FirstCommandsTest {
                 "log dump",
                 "metadata restore"
             })
+    @Tag("long")
     void aFileOfAnotherOwnerIsNamedInOneLine(String line) throws Exception {
         Path shut = Files.createDirectory(directory.resolve("shut"), PosixFilePermissions.asFileAttribute(Set.of()));
         String asAnyUser = System.getProperty("user.name").equals("root")

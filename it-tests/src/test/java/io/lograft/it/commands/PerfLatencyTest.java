@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code perf latency} against real brokers: every record is acknowledged, and read once. */
 @Tag("commands")
+@Tag("long")
 class PerfLatencyTest {
     @RegisterExtension
     final SharedCluster shared = new SharedCluster(3);

@@ -100,6 +100,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void whoWantsTheFirstLineOnlyNeedNotWaitForAnotherRecord() throws Exception {
         run("printf '1\\n2\\n3\\n' | L produce t").orFail();
         assertThat(run("L consume t --from-beginning | head -n 1").orFail()).isEqualTo("1\n");
@@ -108,6 +109,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void eventsAreFollowedAndEachIsPrintedOnce() throws Exception {
         String events = run("""
                 timeout 80 %s cluster events --follow > events &
@@ -131,6 +133,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void aPersonIsAskedBeforeOffsetsMoveAndToldThatKeysDo() throws Exception {
         run("echo 1 | L produce t; L consume t --group g --until-end").orFail();
         String reset = " | script -qec '" + Shell.ROOT.resolve("bin/lograft")

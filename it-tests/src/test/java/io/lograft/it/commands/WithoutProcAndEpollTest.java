@@ -104,6 +104,7 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
+    @Tag("long")
     void aPersonIsAskedBeforeAQueueIsReset() throws Exception {
         fill("tasks", "1");
         inThisJvm("queue create jobs --topic tasks").orFail();
@@ -112,6 +113,7 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
+    @Tag("long")
     void aPersonIsAskedBeforeRecordsAreGivenUp() throws Exception {
         fill("damaged", "first", "unlucky", "third");
         run("lograft local stop --dir cluster").orFail();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Makes a queue with a stuck key and three dead records for src/test/console/queues.test.js, and runs that. */
 @Tag("console")
 @Tag("chromium")
+@Tag("long")
 class QueueConsoleTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("groups")
 @Tag("root")
+@Tag("long")
 class OneAddressTest {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;

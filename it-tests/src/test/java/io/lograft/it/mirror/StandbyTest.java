@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standby has the users of its source, and after a failover it reuses nothing that the source has handed out. */
 @Tag("kafka")
+@Tag("long")
 class StandbyTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 

@@ -12,6 +12,7 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.hosts.Commands;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.testing.TestSize;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -136,8 +138,14 @@ class ReleasedVersionTest {
         }
     }
 
+    /** The gate opens the data of every release, but restores only from the oldest and the newest backup or bucket. */
+    private static List<Release> toRestore(Predicate<Release> hasIt) {
+        List<Release> all = Release.all().stream().filter(hasIt).toList();
+        return TestSize.of(List.of(all.getFirst(), all.getLast()), all);
+    }
+
     static List<Release> releasesWithBackups() {
-        return Release.all().stream().filter(Release::speaksKafka).toList();
+        return toRestore(Release::speaksKafka);
     }
 
     @ParameterizedTest
@@ -190,6 +198,7 @@ class ReleasedVersionTest {
 
     /** {@code ReleasedStages.java} says what the bucket has. */
     @Test
+    @Tag("long")
     void stagesAQueueAndADeletedTopicComeBackFromABucketWithoutARestorePoint() throws Exception {
         Path home = Files.createDirectories(ClusterProcesses.home(directory, 1));
         Commands.run("tar", "-xzf", Release.of("0.4.0").file("stages.tar.gz").toString(), "-C", home.toString());
@@ -220,7 +229,7 @@ class ReleasedVersionTest {
     }
 
     static List<Release> releasesWithBuckets() {
-        return Release.all().stream().filter(Release::hasBucket).toList();
+        return toRestore(Release::hasBucket);
     }
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three brokers of a released version become three of this one, one after the other and under load. Old and new ones
- * replicate to each other and vote together meanwhile, and the metadata change in each mixture. All go back
- * and forth once more before the metadata version is raised. If the release had them, each mixture also uploads, commits
+ * replicate to each other and vote together meanwhile, and the metadata change in each mixture. One goes
+ * back and forth once more before the metadata version is raised, and at the full size all do. If the release had them, each mixture also uploads, commits
  * a transaction, writes a dead letter and registers a schema.
  */
 @Tag("upgrade")
@@ -112,10 +113,12 @@ class RollingUpgradeTest {
                 }
                 // Commands of the new build must still be such that the old one can read them.
                 admin.addPartitions("with-1", 3);
-                replaceAll(id -> brokers.use(id, release));
+                List<Integer> rolledBack =
+                        release.speaksKafka() ? TestSize.of(List.of(1), brokers.ids()) : brokers.ids();
+                replace(rolledBack, id -> brokers.use(id, release));
                 assertThat(admin.describeCluster().metadataVersion()).isEqualTo(release.metadataVersion());
                 brokers.withKafka();
-                replaceAll(brokers::useTodays);
+                replace(rolledBack, brokers::useTodays);
                 kafkasClientWritesToEachLeader();
                 assertThat(brokers.ids()).noneMatch(this::hasInventory);
                 operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
@@ -235,8 +238,8 @@ class RollingUpgradeTest {
         }
     }
 
-    private void replaceAll(IntConsumer installer) {
-        for (int id : brokers.ids()) {
+    private void replace(List<Integer> ids, IntConsumer installer) {
+        for (int id : ids) {
             brokers.stop(List.of(id));
             installer.accept(id);
             brokers.restart(List.of(id));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Makes a tiered topic and a deleted one for src/test/console/storage.test.js, and runs that. */
 @Tag("console")
 @Tag("chromium")
+@Tag("long")
 class StorageConsoleTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(2);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Registers schemas for src/test/console/schemas.test.js, and runs that. */
 @Tag("console")
 @Tag("chromium")
+@Tag("long")
 class SchemaConsoleTest {
     private static final String ORDER =
             "{\"fields\":[{\"name\":\"amount\",\"type\":\"%s\"}],\"doc\":\"%s\",\"type\":\"record\",\"name\":\"Order\"}";

@@ -91,6 +91,7 @@ class ImageJavaTest {
 
     /** Monitoring tools add agents by {@code JAVA_TOOL_OPTIONS}, and Kerberos finds a KDC by its record in DNS. */
     @Test
+    @Tag("long")
     void startsWithAnAgentAndWithJmxAndHasTheProviderForDns() throws Exception {
         Files.writeString(directory.resolve("Probe.java"), """
                 import java.rmi.registry.LocateRegistry;
@@ -161,6 +162,7 @@ class ImageJavaTest {
     /** A broker accepts tickets, and a command and a mirror get them. The mirror has kcat's file, with a relative path. */
     @Test
     @Tag("kerberos")
+    @Tag("long")
     void signsInWithKerberos() throws Exception {
         try (KerberosCluster source = new KerberosCluster(Files.createDirectory(directory.resolve("source")), 1)) {
             source.brokers.runOn(java);

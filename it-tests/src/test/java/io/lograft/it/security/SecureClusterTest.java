@@ -43,9 +43,11 @@ class SecureClusterTest {
     class SigningIn extends SignInCases {}
 
     @Nested
+    @Tag("long")
     class OtherClients extends OtherClientCases {}
 
     @Nested
+    @Tag("long")
     class KafkaCommands extends KafkaCommandCases {}
 
     @Nested
@@ -70,8 +72,10 @@ class SecureClusterTest {
     class NamedProducers extends ProducerNameCases {}
 
     @Nested
+    @Tag("long")
     class PublicCertificate extends PublicCertificateCases {}
 
     @Nested
+    @Tag("long")
     class Throttling extends QuotaCases {}
 }

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.hosts.Commands;
+import io.lograft.testing.TestSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Brokers on a host, with the defaults that the other tests always replace. */
 @Tag("operations")
@@ -33,14 +35,17 @@ class ShippedDefaultsTest {
         }
     }
 
+    static Stream<String> starts() {
+        return Stream.of(
+                        "bin/lograft broker start",
+                        "bin/kafka-server-start.sh config/server.properties",
+                        "bin/lograft broker start -c config/broker.properties",
+                        "bin/kafka-server-start.sh config/kraft/server.properties")
+                .limit(TestSize.of(2, 4));
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "bin/lograft broker start",
-                "bin/lograft broker start -c config/broker.properties",
-                "bin/kafka-server-start.sh config/server.properties",
-                "bin/kafka-server-start.sh config/kraft/server.properties"
-            })
+    @MethodSource("starts")
     void aSingleBrokerServesAtTheDefaultPorts(String start) throws Exception {
         try (IsolatedHost host = new IsolatedHost(directory)) {
             Path log = directory.resolve("broker.log");

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The example application against one broker. {@link ShopComposeTest} adds the compose cluster and more kills. */
 @Tag("clients")
+@Tag("long")
 class ShopTest {
     @RegisterExtension
     final SharedCluster cluster = new SharedCluster(1);

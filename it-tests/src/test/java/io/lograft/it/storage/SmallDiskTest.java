@@ -168,6 +168,7 @@ class SmallDiskTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaMovesToTheOtherDirectoryWhileItIsWrittenTo() throws Exception {
         three.withSpareDirectories().start(directory);
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {

@@ -89,6 +89,7 @@ class TableOperationsTest {
     }
 
     @Test
+    @Tag("long")
     void plainJsonGetsColumnsFromAnInferredSchema() throws Exception {
         first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
         operator.runs("topic create clicks -p 2");
@@ -123,6 +124,7 @@ class TableOperationsTest {
     }
 
     @Test
+    @Tag("long")
     void sigtermCommitsWhatTheWorkerHasRead() throws Exception {
         first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
         operator.runs("topic create a -p 1");

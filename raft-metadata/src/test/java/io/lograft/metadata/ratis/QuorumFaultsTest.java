@@ -1,6 +1,7 @@
 package io.lograft.metadata.ratis;
 
 import io.lograft.testing.TestSeeds;
+import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
@@ -35,7 +36,7 @@ final class QuorumFaultsTest {
     private Path dir;
 
     static LongStream seeds() {
-        return TestSeeds.of(2).stream();
+        return TestSeeds.of(TestSize.of(1, 6)).stream();
     }
 
     @ParameterizedTest

@@ -26,6 +26,7 @@ import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.testing.TestSeeds;
+import io.lograft.testing.TestSize;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Test;
 
 /** Long runs and large clusters. {@code -Dtests.seeds=N} tries more seeds. */
 final class BalanceSimulationTest {
-    private static final int SEEDS = 2;
+    private static final int SEEDS = TestSize.of(1, 2);
 
     @Test
     @Tag("seeded")
@@ -141,7 +142,7 @@ final class BalanceSimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void aHundredBrokersWithAHundredThousandPartitionsArePlanned() {
         ClusterImage image = largeCluster();
         ClusterBalancer balancer = new ClusterBalancer(0);

@@ -95,7 +95,7 @@ class GraySimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("long")
     void aDeliberateMistakeIsFound(GrayMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, mistake.breaks, 40, seed -> new GrayRun(mistake.ailment, seed, mistake::distort).run());

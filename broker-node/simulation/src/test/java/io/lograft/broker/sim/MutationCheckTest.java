@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * number of seeds. A run that only does not come to rest does not count.
  */
 @Tag("simulation")
-@Tag("slow")
+@Tag("long")
 class MutationCheckTest {
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.TestSize;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -143,7 +144,7 @@ class ScrubScenarioTest {
     @Tag("slow")
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
         int scrubbedRuns = 0;
-        for (long seed = 1; seed <= 6; seed++) {
+        for (long seed = 1; seed <= TestSize.of(2, 6); seed++) {
             cluster = new SimCluster(seed, workload, Mutation.NONE, false);
             cluster.scrub(FAST);
             Set<RepairService> services = new HashSet<>();
@@ -168,7 +169,7 @@ class ScrubScenarioTest {
                                 == cluster.checker().logStart(partition));
             }
         }
-        assertThat(scrubbedRuns).isGreaterThan(3);
+        assertThat(scrubbedRuns).isGreaterThan(TestSize.of(0, 3));
     }
 
     private void collect(Set<RepairService> services) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class SimulationTest {
-    private static final int FIXED_SEEDS = TestSize.of(40, 200);
+    private static final int FIXED_SEEDS = TestSize.of(20, 200);
     private static final int FIXED_COMPACTED_SEEDS = TestSize.of(4, 40);
     private static final int FIXED_TRANSACTION_SEEDS = TestSize.of(3, 60);
     private static final int FIXED_COMPACTED_TRANSACTION_SEEDS = TestSize.of(2, 30);

@@ -11,6 +11,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.Problem;
 import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.testing.TestSeeds;
+import io.lograft.testing.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -121,7 +122,7 @@ class UnservedClientSimulationTest {
     @Tag("seeded")
     @Tag("slow")
     void anOutageIsNamedWhileItLasts(Outage outage) {
-        TestSeeds.of(4).stream()
+        TestSeeds.of(TestSize.of(1, 4)).stream()
                 .forEach(seed -> assertThatCode(() -> run(outage, seed, UnaryOperator.identity()))
                         .as("seed " + seed)
                         .doesNotThrowAnyException());
@@ -129,7 +130,7 @@ class UnservedClientSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("long")
     void aDeliberateMistakeIsFound(FindingMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, Invariant.UNSERVED_IS_NAMED, 20, seed -> run(Outage.STORE_REFUSES, seed, mistake::distort));

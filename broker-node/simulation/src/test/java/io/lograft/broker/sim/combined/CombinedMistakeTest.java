@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whether the combined simulation would find a mistake: each has to break the invariant that it names. */
 @Tag("simulation")
-@Tag("slow")
+@Tag("long")
 class CombinedMistakeTest {
     private static final int SEEDS_MAX = 300;
 

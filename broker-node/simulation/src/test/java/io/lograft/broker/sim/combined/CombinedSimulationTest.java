@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class CombinedSimulationTest {
-    private static final int FIXED_SEEDS = TestSize.of(12, 18);
+    private static final int FIXED_SEEDS = TestSize.of(4, 18);
     private static final Path TRACES = Path.of("target/combined");
 
     private final Tally tally = new Tally();

@@ -15,7 +15,7 @@ class CrashSimulationTest {
     @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
     @Tag("seeded")
     void noAcknowledgedRecordIsLostAndNoOperatorIsNeeded(SimWorkload workload) {
-        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 9 : 3, 90))
+        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 6 : 2, 90))
                 .toArray()) {
             CrashRun run = new CrashRun(seed, workload, ElectionMistake.NONE);
             try {

@@ -48,7 +48,7 @@ class DamageSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    @Tag("slow")
+    @Tag("long")
     void aDeliberateMistakeIsFound(DamageMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, mistake.breaks(), 60, seed -> new DamageRun(seed, SimWorkload.PLAIN, mistake).run());
