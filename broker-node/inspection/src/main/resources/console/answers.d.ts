@@ -563,6 +563,10 @@ type Reassignment = {
 type Redriven = {
   outcome: string;
 };
+type Replaced = {
+  name: string;
+  command: string;
+};
 type ResetPlan = {
   moves: PlannedOffset[];
   offsets: string;
@@ -712,6 +716,7 @@ type TopicPage = Paged<PartitionRow> & {
   recordCount: number | null;
   state: string;
   denials: TopicDenials;
+  replaced: Replaced | null;
 };
 type TopicPartition = {
   topic: string;

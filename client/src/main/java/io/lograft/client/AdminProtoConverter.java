@@ -113,7 +113,16 @@ final class AdminProtoConverter {
                         ? Optional.of(new TopicDescription.Remote(
                                 state.getLocalStartOffset(), state.getRemoteEndOffset(), state.getRemoteBytes()))
                         : Optional.empty(),
-                gaps);
+                gaps,
+                state.getHoldsList().stream()
+                        .map(hold -> new TopicDescription.Hold(
+                                hold.getReason(),
+                                hold.getFromOffset(),
+                                Optional.of(hold.getUntilMs())
+                                        .filter(ms -> ms > 0)
+                                        .map(Instant::ofEpochMilli),
+                                hold.getDescription()))
+                        .toList());
     }
 
     static ClusterDescription cluster(DescribeClusterResponse cluster) {

@@ -3,6 +3,7 @@ package io.lograft.client;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
+import io.lograft.proto.v1.AlterBrokerSettingsResponse;
 import io.lograft.proto.v1.DescribeHealthRequest;
 import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeLoadRequest;
@@ -25,6 +26,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /**
  * Admin API for the events, load and settings of a running cluster, and for metadata upgrades and backups.
@@ -343,19 +345,34 @@ public final class Operations {
 
     /** Changes settings of all brokers while they run. Throws with INVALID_CONFIG for one that needs a restart. */
     public void alterBrokers(Map<String, String> set, Collection<String> remove) {
-        alter(AlterBrokerSettingsRequest.newBuilder().putAllSet(set).addAllRemove(remove));
+        alterSettings(OptionalInt.empty(), set, remove);
     }
 
     /** Changes settings of one broker while it runs. Throws with INVALID_CONFIG for one that needs a restart. */
     public void alterBroker(int brokerId, Map<String, String> set, Collection<String> remove) {
-        alter(AlterBrokerSettingsRequest.newBuilder()
-                .setBrokerId(brokerId)
-                .putAllSet(set)
-                .addAllRemove(remove));
+        alterSettings(OptionalInt.of(brokerId), set, remove);
     }
 
-    private void alter(AlterBrokerSettingsRequest.Builder request) {
-        calls.callAndWait(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
+    /**
+     * The outcome of a change of the brokers' settings.
+     *
+     * <pre>{@code
+     * operations.alterSettings(OptionalInt.empty(), Map.of(), List.of("log.retention.ms")).notes().forEach(System.out::println);
+     * }</pre>
+     *
+     * @param isUnchanged true if the call only removed settings that were not set
+     * @param notes the removed keys that were not set, and those that stay set for single brokers
+     */
+    public record AlteredSettings(boolean isUnchanged, List<String> notes) {}
+
+    /** Changes settings of one broker, or of all if none is named, and returns what the removals did not do. */
+    public AlteredSettings alterSettings(OptionalInt brokerId, Map<String, String> set, Collection<String> remove) {
+        AlterBrokerSettingsRequest.Builder request =
+                AlterBrokerSettingsRequest.newBuilder().putAllSet(set).addAllRemove(remove);
+        brokerId.ifPresent(request::setBrokerId);
+        AlterBrokerSettingsResponse response =
+                calls.callAndWait(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
+        return new AlteredSettings(response.getIsUnchanged(), List.copyOf(response.getNotesList()));
     }
 
     /**

@@ -6,10 +6,10 @@ import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.Compression;
-import io.lograft.record.Murmur2;
 import io.lograft.record.RecordHeader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * <p>The brokers store the progress, so the process may die at any time. A group with the replaced topic's name commits
  * each offset once the records before it are acknowledged. Records beyond that offset may have been written too. They
  * are sent again by a named producer whose sequences follow their offsets, so the leaders drop them. That needs each
- * record to go to the same partition again, so the group also stores the partition counts of the first attempt.
+ * record to go to the same partition again, so the group also stores the partition counts and the hash of the first attempt.
  */
 final class ReplacedRecordCopier {
     private static final Duration POLL_TIME = Duration.ofMillis(200);
@@ -43,7 +43,8 @@ final class ReplacedRecordCopier {
     private static final Pattern COUNTS = Pattern.compile("copied (\\d{1,18}), refused (\\d{1,18})(.*)");
 
     private static final Pattern REFUSAL = Pattern.compile(", (\\w+) at (\\d{1,18})");
-    private static final Pattern MAPPING = Pattern.compile(", from (\\d{1,9}) to (\\d{1,9}) partitions");
+    private static final Pattern MAPPING = Pattern.compile(", from (\\d{1,9}) to (\\d{1,9}) partitions( by (\\w+))?");
+    private static final String NO_HASH = "NONE";
     private static final int NAMED_REFUSALS_MAX = 10;
     private static final int PASSES_MAX = 5;
 
@@ -57,13 +58,26 @@ final class ReplacedRecordCopier {
     private static final Set<ErrorCode> CONTENT_ERRORS =
             Set.of(ErrorCode.RECORD_TOO_LARGE, ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_TIMESTAMP);
 
-    /** The partition counts of the replaced and the restored topic when the copy began. */
-    private record PartitionMapping(int sourceCount, int targetCount) {
+    /**
+     * The partition counts of the replaced and the restored topic when the copy began.
+     *
+     * @param hash empty while it is not known
+     */
+    private record PartitionMapping(int sourceCount, int targetCount, Optional<KeyHash> hash) {
+        boolean movesKeys() {
+            return sourceCount != targetCount && targetCount > 1;
+        }
+
         /** A topic that a client has created often has another partition count. A key then chooses its partition again. */
         int targetOf(ConsumerRecord record) {
-            return sourceCount == targetCount || !record.hasKey()
-                    ? record.partition() % targetCount
-                    : Murmur2.partition(record.key(), targetCount);
+            if (!movesKeys() || !record.hasKey()) {
+                return record.partition() % targetCount;
+            }
+            return hash.orElseThrow(
+                            () -> new LograftException(
+                                    ErrorCode.INVALID_CONFIG,
+                                    "the restored records do not show which hash chooses the partition of a key, so you have to name it"))
+                    .partitionOf(record.key(), targetCount);
         }
     }
 
@@ -71,20 +85,24 @@ final class ReplacedRecordCopier {
     private final Consumer reader;
     private final List<TopicPartition> sources;
     private final String restored;
-    private final int restoredPartitionCount;
+    private final List<TopicPartition> targets;
+    private final Optional<KeyHash> chosenHash;
 
-    private ReplacedRecordCopier(Session session, Consumer reader, String replaced, String restored) {
+    private ReplacedRecordCopier(
+            Session session, Consumer reader, String replaced, String restored, Optional<KeyHash> chosenHash) {
         this.session = session;
         this.reader = reader;
         // Metadata that have the replaced topic's new name also have the restored topic under its former one.
         this.sources = reader.partitionsOf(replaced);
         this.restored = restored;
-        this.restoredPartitionCount = reader.partitionsOf(restored).size();
+        this.targets = reader.partitionsOf(restored);
+        this.chosenHash = chosenHash;
     }
 
-    static CopiedRecords copy(Session session, Duration requestTimeout, String replaced, String restored) {
+    static CopiedRecords copy(
+            Session session, Duration requestTimeout, String replaced, String restored, Optional<KeyHash> hash) {
         try (Consumer reader = new Consumer(session, replaced, READING, requestTimeout, ReadMemory.UNBOUNDED)) {
-            ReplacedRecordCopier copier = new ReplacedRecordCopier(session, reader, replaced, restored);
+            ReplacedRecordCopier copier = new ReplacedRecordCopier(session, reader, replaced, restored, hash);
             Admin admin = new Admin(session, requestTimeout);
             Map<Integer, Long> ends = logEnds(admin, replaced, requestTimeout);
             // The replaced topic is read-only, but a leader may have learned of that late.
@@ -142,14 +160,14 @@ final class ReplacedRecordCopier {
     /** Returns the stored mapping, or else the present one. Afterwards every source partition has it committed. */
     private PartitionMapping storeMapping() {
         Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(Set.copyOf(sources));
-        PartitionMapping mapping = sources.stream()
+        PartitionMapping mapping = withHash(sources.stream()
                 .flatMap(source -> mappingOf(committed.get(source)).stream())
-                .findFirst()
-                .orElseGet(() -> new PartitionMapping(sources.size(), restoredPartitionCount));
+                .max(Comparator.comparing(stored -> stored.hash().isPresent()))
+                .orElseGet(() -> new PartitionMapping(sources.size(), targets.size(), Optional.empty())));
         Map<TopicPartition, OffsetAndMetadata> missing = new HashMap<>();
         reader.assign(sources);
         for (TopicPartition source : sources) {
-            if (mappingOf(committed.get(source)).isEmpty()) {
+            if (!mappingOf(committed.get(source)).equals(Optional.of(mapping))) {
                 String metadata = metadataOf(countsOf(source, committed.get(source)), mapping);
                 missing.put(source, new OffsetAndMetadata(reader.position(source), -1, metadata));
             }
@@ -160,11 +178,27 @@ final class ReplacedRecordCopier {
         return mapping;
     }
 
+    /** A stored hash stays, because records may have been copied with it. */
+    private PartitionMapping withHash(PartitionMapping mapping) {
+        Optional<KeyHash> hash = mapping.hash()
+                .or(() -> mapping.movesKeys() ? chosenHash : Optional.of(KeyHash.MURMUR2))
+                .or(() -> KeyHashDetector.detect(reader, targets.subList(0, mapping.targetCount())));
+        return new PartitionMapping(mapping.sourceCount(), mapping.targetCount(), hash);
+    }
+
+    /** Up to 0.6.0 no hash was stored, because it was always murmur2. */
     private static Optional<PartitionMapping> mappingOf(OffsetAndMetadata committed) {
         return MAPPING.matcher(committed == null ? "" : committed.metadata())
                 .results()
                 .findFirst()
-                .map(found -> new PartitionMapping(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))));
+                .map(found -> new PartitionMapping(
+                        Integer.parseInt(found.group(1)),
+                        Integer.parseInt(found.group(2)),
+                        Stream.of(KeyHash.values())
+                                .filter(hash -> found.group(4) == null
+                                        ? hash == KeyHash.MURMUR2
+                                        : hash.name().equals(found.group(4)))
+                                .findFirst()));
     }
 
     private CopiedRecords copyPartition(TopicPartition source, long endOffset, PartitionMapping mapping) {
@@ -186,7 +220,8 @@ final class ReplacedRecordCopier {
                 + counts.firstRefused().stream()
                         .map(refused -> ", " + refused.error() + " at " + refused.offset())
                         .collect(Collectors.joining())
-                + ", from " + mapping.sourceCount() + " to " + mapping.targetCount() + " partitions";
+                + ", from " + mapping.sourceCount() + " to " + mapping.targetCount() + " partitions by "
+                + mapping.hash().map(KeyHash::name).orElse(NO_HASH);
     }
 
     private static CopiedRecords countsOf(TopicPartition source, OffsetAndMetadata committed) {
@@ -219,7 +254,12 @@ final class ReplacedRecordCopier {
     /** A record that the restored topic refuses for its content is counted, so that it does not hold up the others. */
     private CopiedRecords write(NamedProducer writer, List<ConsumerRecord> records, PartitionMapping mapping) {
         List<CompletableFuture<RecordMetadata>> outcomes = new ArrayList<>();
-        records.forEach(record -> outcomes.add(writer.send(copyOf(record, mapping), record.offset() + 1)));
+        // All partitions are chosen first, so that a missing hash leaves no record on its way.
+        List<ProducerRecord> copies =
+                records.stream().map(record -> copyOf(record, mapping)).toList();
+        for (int index = 0; index < records.size(); index++) {
+            outcomes.add(writer.send(copies.get(index), records.get(index).offset() + 1));
+        }
         List<RefusedRecord> refused = new ArrayList<>();
         for (int index = 0; index < records.size(); index++) {
             try {

@@ -271,12 +271,24 @@ public final class RestoreAdmin {
      *
      * <p>After a failure or a crash, call it again within a day, as the same user. No record is then lost or written
      * twice. If {@link RestoredTopicReport#isReplacedLongAgo}, it may write all records again. Needs permission to read
-     * the replaced topic and a group of the same name, and to write the restored topic.
+     * the replaced topic and a group of the same name, and to read and write the restored topic.
+     *
+     * <p>If the partition counts differ, a key chooses its partition by the hash that has placed the restored records. If none
+     * fits them, this throws with INVALID_CONFIG before it copies the first record with a key.
      */
     public CopiedRecords copyReplacedRecords(RestoredTopicReport report) {
+        return copyReplacedRecords(report, Optional.empty());
+    }
+
+    /** Like {@link #copyReplacedRecords(RestoredTopicReport)}, but with this hash, unless an earlier call has used another. */
+    public CopiedRecords copyReplacedRecords(RestoredTopicReport report, KeyHash hash) {
+        return copyReplacedRecords(report, Optional.of(hash));
+    }
+
+    private CopiedRecords copyReplacedRecords(RestoredTopicReport report, Optional<KeyHash> hash) {
         return report.replacedTopic()
                 .map(replaced -> ReplacedRecordCopier.copy(
-                        session, requestTimeout, replaced, report.topic().name()))
+                        session, requestTimeout, replaced, report.topic().name(), hash))
                 .orElse(new CopiedRecords(0, 0, List.of()));
     }
 

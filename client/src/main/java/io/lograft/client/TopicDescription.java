@@ -2,6 +2,7 @@ package io.lograft.client;
 
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,6 +129,7 @@ public record TopicDescription(
      * @param lastStableOffset where the oldest open transaction begins, or else the high watermark
      * @param remote empty unless the partition uses remote storage
      * @param gaps the offsets that were skipped after a restore or a failover
+     * @param holds what delays the deletion of records
      */
     public record Log(
             long logStart,
@@ -136,7 +138,20 @@ public record TopicDescription(
             long sizeBytes,
             long lastStableOffset,
             Optional<Remote> remote,
-            OffsetGaps gaps) {
+            OffsetGaps gaps,
+            List<Hold> holds) {
+        /** Creates the state of a log whose deletions nothing delays. */
+        public Log(
+                long logStart,
+                long highWatermark,
+                long logEnd,
+                long sizeBytes,
+                long lastStableOffset,
+                Optional<Remote> remote,
+                OffsetGaps gaps) {
+            this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, remote, gaps, List.of());
+        }
+
         /** Creates the state of a log without offset gaps. */
         public Log(
                 long logStart,
@@ -158,6 +173,20 @@ public record TopicDescription(
             this(logStart, highWatermark, logEnd, sizeBytes, highWatermark);
         }
     }
+
+    /**
+     * One reason for which a partition keeps records that retention or compaction would delete.
+     *
+     * <pre>{@code
+     * log.holds().forEach(hold -> System.out.println("the partition " + hold.description()));
+     * }</pre>
+     *
+     * @param reason a word such as {@code PAUSE}, {@code UNREAD} or {@code MIRROR}; later versions may add others
+     * @param fromOffset the first record that is kept
+     * @param until when it ends at the latest; empty if no time is known
+     * @param description what is kept, why, and how long
+     */
+    public record Hold(String reason, long fromOffset, Optional<Instant> until, String description) {}
 
     /**
      * The offsets and size of a partition's records in remote storage.

@@ -9,6 +9,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -76,6 +78,45 @@ final class ReplacedRecordCopierTest {
 
         assertThat(partition).isPositive();
         assertThat(fake.records(new TopicPartition("orders", partition))).hasSize(2);
+    }
+
+    /** The partitions of the keys among seven were computed apart from this code. */
+    @ParameterizedTest
+    @CsvSource({"CRC32, 0 0 4 3 6 2 1 3 5 4 0 3", "FNV1A, 3 5 6 1 4 6 0 2 1 3 3 1"})
+    void theCopiesFollowTheHashThatHasPlacedTheRestoredRecords(KeyHash hash, String partitions) {
+        fake.createTopic("orders", 7);
+        fake.createTopic(REPLACED, 1);
+        String[] placed = partitions.split(" ", -1);
+        for (int key = 0; key < placed.length; key++) {
+            send(ProducerRecord.of("orders", "k" + key, "before").withPartition(Integer.parseInt(placed[key])));
+            send(ProducerRecord.of(REPLACED, "k" + key, "between"));
+        }
+
+        assertThat(copy().copiedCount()).isEqualTo(placed.length);
+
+        for (int partition = 0; partition < 7; partition++) {
+            assertThat(fake.records(new TopicPartition("orders", partition)))
+                    .as("partition %d by %s", partition, hash)
+                    .hasSize(2 * Collections.frequency(List.of(placed), Integer.toString(partition)));
+        }
+    }
+
+    @Test
+    void ifNoHashFitsNoKeyIsCopiedUntilOneIsNamed() {
+        fake.createTopic("orders", 7);
+        fake.createTopic(REPLACED, 1);
+        for (int key = 0; key < 10; key++) {
+            send(ProducerRecord.of("orders", "k" + key, "before").withPartition(0));
+        }
+        send(ProducerRecord.of(REPLACED, "k1", "between"));
+
+        assertThatThrownBy(this::copy).hasMessageContaining("which hash");
+        assertThat(cluster.admin()
+                        .restores()
+                        .copyReplacedRecords(report(), KeyHash.CRC32)
+                        .copiedCount())
+                .isOne();
+        assertThat(fake.records(new TopicPartition("orders", 0))).hasSize(11);
     }
 
     @Test
@@ -146,11 +187,12 @@ final class ReplacedRecordCopierTest {
 
     private CopiedRecords copy(Lograft client) {
         fake.describesLogs = true;
+        return client.admin().restores().copyReplacedRecords(report());
+    }
+
+    private static RestoreAdmin.RestoredTopicReport report() {
         RestoreAdmin.RestoredTopic topic = new RestoreAdmin.RestoredTopic(
                 "orders", new TopicId(1, 1), 0, 0, 0, 0, Optional.empty(), Optional.empty());
-        return client.admin()
-                .restores()
-                .copyReplacedRecords(
-                        new RestoreAdmin.RestoredTopicReport(topic, List.of(), List.of(), true, Optional.of(REPLACED)));
+        return new RestoreAdmin.RestoredTopicReport(topic, List.of(), List.of(), true, Optional.of(REPLACED));
     }
 }

@@ -70,7 +70,9 @@ public enum Problem {
     /** Some voters have other metadata than the controller. */
     VOTERS_DIFFER,
     /** The metadata is older than the logs of some brokers, as after the restore of an old backup. */
-    METADATA_OUTDATED;
+    METADATA_OUTDATED,
+    /** The settings that apply to a topic contradict each other, which a changed file of a broker can cause. */
+    SETTINGS_CONFLICT;
 
     /** Returns true if a cluster is still healthy with a finding of this kind. */
     public boolean isNote() {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -47,7 +48,8 @@ final class BrokerConfigCommand extends ConnectedCommand {
 
     private record Shown(int brokerId, List<Operations.Setting> settings) {}
 
-    private record Changed(Optional<Integer> brokerId, Map<String, String> set, List<String> removed) {}
+    private record Changed(
+            Optional<Integer> brokerId, Map<String, String> set, List<String> removed, List<String> notes) {}
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
@@ -57,14 +59,13 @@ final class BrokerConfigCommand extends ConnectedCommand {
             List<Operations.Setting> settings = operations.brokerSettings(shown);
             return CliCommandResult.of(new Shown(shown, settings), CliSettingsPrinter.table(settings));
         }
-        if (brokerId == null) {
-            operations.alterBrokers(set, removed);
-        } else {
-            operations.alterBroker(brokerId, set, removed);
-        }
+        Operations.AlteredSettings outcome = operations.alterSettings(
+                brokerId == null ? OptionalInt.empty() : OptionalInt.of(brokerId), set, removed);
         CliSettingsPrinter.noteSeconds(context, set);
-        return CliCommandResult.of(
-                new Changed(Optional.ofNullable(brokerId), set, removed),
-                "changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
+        return CliCommandResult.of(new Changed(Optional.ofNullable(brokerId), set, removed, outcome.notes()), out -> {
+            String changed = brokerId == null ? "all brokers" : "broker " + brokerId;
+            out.println(outcome.isUnchanged() ? "changed nothing" : "changed " + changed);
+            outcome.notes().forEach(note -> out.println("note: " + note));
+        });
     }
 }

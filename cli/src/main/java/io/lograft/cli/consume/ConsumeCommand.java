@@ -12,6 +12,7 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.TopicListing;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
+import io.lograft.model.ReplacedNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,8 +196,9 @@ public final class ConsumeCommand extends ConnectedCommand {
 
     private void addMatching(Lograft cluster, Pattern names) {
         List<String> matching = cluster.admin().listTopics().stream()
-                .filter(topic ->
-                        !topic.isInternal() && names.matcher(topic.name()).matches())
+                .filter(topic -> !topic.isInternal()
+                        && !ReplacedNames.isReplaced(topic.name())
+                        && names.matcher(topic.name()).matches())
                 .map(TopicListing::name)
                 .filter(name -> !topics.contains(name))
                 .toList();

@@ -188,8 +188,10 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
     private static void check(short code, String message) {
         Errors error = Errors.forCode(code);
         if (error != Errors.NONE) {
+            ErrorCode lasting =
+                    error == Errors.MESSAGE_TOO_LARGE ? ErrorCode.RECORD_TOO_LARGE : ErrorCode.INVALID_REQUEST;
             throw new LograftException(
-                    error.exception() instanceof RetriableException ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
+                    error.exception() instanceof RetriableException ? ErrorCode.UNAVAILABLE : lasting,
                     "Kafka's error " + error.name() + ": " + (message == null ? error.message() : message));
         }
     }

@@ -35,7 +35,8 @@ import javax.net.ssl.TrustManagerFactory;
 /** Writes and reads the probe's records at a broker's {@code rest://} listener. Thread-safe. */
 record HttpProbeRoute(String address, String topic, Login login) implements ClusterProbe.Route {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
-    private static final int BODY_BYTES_MAX = 2_000;
+    private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int ERROR_BYTES_MAX = 2_000;
     private static final int TOO_MANY_REQUESTS = 429;
 
     /** The TLS sockets and the Authorization header that a security directory gives, with the SDK's precedence. */
@@ -150,14 +151,17 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
     private static String bodyOf(HttpURLConnection call) throws IOException {
         int status = call.getResponseCode();
         try (InputStream in = status == HttpURLConnection.HTTP_OK ? call.getInputStream() : call.getErrorStream()) {
-            String body = in == null ? "" : new String(in.readNBytes(BODY_BYTES_MAX), StandardCharsets.UTF_8);
+            int bytesMax = status == HttpURLConnection.HTTP_OK ? BODY_BYTES_MAX : ERROR_BYTES_MAX;
+            String body = in == null ? "" : new String(in.readNBytes(bytesMax), StandardCharsets.UTF_8);
             if (status == HttpURLConnection.HTTP_OK) {
                 return body;
             }
             boolean isRetriable = status == HttpURLConnection.HTTP_UNAVAILABLE || status == TOO_MANY_REQUESTS;
+            ErrorCode lasting = status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE
+                    ? ErrorCode.RECORD_TOO_LARGE
+                    : ErrorCode.INVALID_REQUEST;
             throw new LograftException(
-                    isRetriable ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
-                    "status " + status + " " + body.strip());
+                    isRetriable ? ErrorCode.UNAVAILABLE : lasting, "status " + status + " " + body.strip());
         }
     }
 }

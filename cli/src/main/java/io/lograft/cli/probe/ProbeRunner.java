@@ -7,23 +7,23 @@ import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ProbeTopicNames;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs a probe in two rounds. The first tries all cells of the matrix at once, so that their timeouts overlap. The second
- * measures the cells that work, when their connections are open and their classes are loaded.
+ * Runs a probe in two rounds. The first tries all cells of the matrix at once, so that their timeouts overlap, with a record of many
+ * packets. The second measures the cells that work with a small record, when their connections are open and their classes are loaded.
  */
 final class ProbeRunner {
     static final int THREADS_MAX = 128;
@@ -33,6 +33,13 @@ final class ProbeRunner {
 
     /** Cells that are measured at the same time delay each other, so a small matrix is measured cell by cell. */
     private static final int MEASURED_CELLS_PER_THREAD = 200;
+
+    private static final int LARGE_BYTES = 64 << 10;
+
+    /** A cluster may refuse the large record on purpose, but not this one. It still takes more than one packet. */
+    private static final int ORDINARY_BYTES = 2 << 10;
+
+    private static final int SMALL_BYTES = 36;
 
     private record Trial(ProbeRouteFinder.Found row, int partition, int leaderId) {}
 
@@ -75,13 +82,15 @@ final class ProbeRunner {
                 .toList();
         List<ProbeReport.Cell> first = inParallel(
                 trials.stream()
-                        .<Supplier<ProbeReport.Cell>>map(trial -> () -> writeAndRead(trial))
+                        .<Supplier<ProbeReport.Cell>>map(trial -> () -> writeAndRead(trial, LARGE_BYTES))
                         .toList(),
                 THREADS_MAX);
         List<ProbeReport.Cell> cells = inParallel(
                 IntStream.range(0, trials.size())
-                        .<Supplier<ProbeReport.Cell>>mapToObj(at ->
-                                () -> first.get(at).error().isPresent() ? first.get(at) : writeAndRead(trials.get(at)))
+                        .<Supplier<ProbeReport.Cell>>mapToObj(
+                                at -> () -> first.get(at).error().isPresent()
+                                        ? first.get(at)
+                                        : writeAndRead(trials.get(at), SMALL_BYTES))
                         .toList(),
                 Math.min(THREADS_MAX, 1 + trials.size() / MEASURED_CELLS_PER_THREAD));
         return rows.stream()
@@ -97,9 +106,9 @@ final class ProbeRunner {
                 .toList();
     }
 
-    private static ProbeReport.Cell writeAndRead(Trial trial) {
+    private static ProbeReport.Cell writeAndRead(Trial trial, int sizeBytes) {
         ClusterProbe.Route route = trial.row().route().orElseThrow();
-        byte[] value = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
+        byte[] value = randomText(sizeBytes);
         String step = "write";
         try {
             long startNs = System.nanoTime();
@@ -112,8 +121,18 @@ final class ProbeRunner {
                     : ProbeReport.Cell.failed(
                             trial.leaderId(), "offset " + offset + " has another record than the one that was written");
         } catch (LograftException failed) {
+            if (sizeBytes == LARGE_BYTES && failed.code() == ErrorCode.RECORD_TOO_LARGE) {
+                return writeAndRead(trial, ORDINARY_BYTES);
+            }
             return ProbeReport.Cell.failed(trial.leaderId(), "the " + step + " failed: " + failed.getMessage());
         }
+    }
+
+    /** Compression hardly shrinks it. */
+    private static byte[] randomText(int sizeBytes) {
+        byte[] random = new byte[sizeBytes];
+        ThreadLocalRandom.current().nextBytes(random);
+        return Arrays.copyOf(Base64.getUrlEncoder().encode(random), sizeBytes);
     }
 
     /** Repeats a request for a short time, as any client would. */

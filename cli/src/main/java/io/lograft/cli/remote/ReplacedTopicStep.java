@@ -2,8 +2,10 @@ package io.lograft.cli.remote;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.client.KeyHash;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.CopiedRecords;
 import io.lograft.client.RestoreAdmin.RestoredTopicReport;
 import io.lograft.model.Amount;
@@ -13,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The last step of {@code topic restore}, which copies the records of the topic that had taken the name. */
-record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicReport report) {
+record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicReport report, Optional<KeyHash> hash) {
     private static final String COPY_OPTION = " --replaced-records copy";
     private static final String COMPACTED = "in a compacted topic they could replace newer values";
     private static final String LONG_AGO =
@@ -61,9 +63,14 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
     private Outcome copy(String commandToContinue) {
         context.err().println("copying the records of " + replaced() + " (if interrupted, repeat this command)");
         try {
-            return copied(cluster.admin().restores().copyReplacedRecords(report));
+            RestoreAdmin restores = cluster.admin().restores();
+            return copied(
+                    hash.isPresent()
+                            ? restores.copyReplacedRecords(report, hash.get())
+                            : restores.copyReplacedRecords(report));
         } catch (LograftException failure) {
-            return failed(failure, "to continue copying its records, run within a day: " + commandToContinue);
+            String option = failure.code() == ErrorCode.INVALID_CONFIG ? " --key-hash murmur2|crc32|fnv1a" : "";
+            return failed(failure, "to continue copying its records, run within a day: " + commandToContinue + option);
         }
     }
 

@@ -8,6 +8,7 @@ import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.TextTable;
+import io.lograft.client.KeyHash;
 import io.lograft.client.Lograft;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.BackupContents;
@@ -132,6 +133,13 @@ public final class RestoreCommands {
                         + " Default: copy, unless the topic is compacted or was restored over a day ago.")
         private ReplacedTopicStep.Choice choice;
 
+        @Option(
+                names = "--key-hash",
+                paramLabel = "murmur2|crc32|fnv1a",
+                description = "The hash that chooses the partition of a copied key, if the partition counts differ."
+                        + " Default: the one that has placed the restored records.")
+        private KeyHash keyHash;
+
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
 
@@ -139,7 +147,8 @@ public final class RestoreCommands {
                     cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
             Optional<ReplacedTopicStep.Outcome> replaced = report.replacedTopic()
-                    .map(other -> new ReplacedTopicStep(context, cluster, report).run(Optional.ofNullable(choice)));
+                    .map(other -> new ReplacedTopicStep(context, cluster, report, Optional.ofNullable(keyHash))
+                            .run(Optional.ofNullable(choice)));
             TopicOutcome json = new TopicOutcome(
                     json(topic),
                     RestoreRiskFormatter.json(report.groupsAtRisk()),

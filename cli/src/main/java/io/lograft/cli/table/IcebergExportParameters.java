@@ -2,6 +2,7 @@ package io.lograft.cli.table;
 
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CliSchemaRegistryLocator;
+import io.lograft.model.ReplacedNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ public record IcebergExportParameters(
     /** As for a consumer, a pattern matches no internal topic. */
     public boolean matchesPattern(String topic) {
         return !topic.startsWith("__")
+                && !ReplacedNames.isReplaced(topic)
                 && topicPattern
                         .filter(pattern -> pattern.matcher(topic).matches())
                         .isPresent();

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +30,14 @@ import org.junit.jupiter.api.Timeout;
 class ClusterCommandsTest {
     private final InputStream realInput = System.in;
     private FakeCluster fake;
+    private String bootstrap;
     private String out;
     private String err;
 
     @BeforeEach
     void start() {
         fake = new FakeCluster(3);
+        bootstrap = fake.bootstrap();
     }
 
     @AfterEach
@@ -364,12 +367,16 @@ class ClusterCommandsTest {
 
     @Test
     @Tag("slow")
-    void nobodyThereIsToldSoon() {
-        fake.close();
+    void nobodyThereIsToldSoon() throws IOException {
+        // A socket that does not listen refuses connections, and keeps other tests from taking its port.
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            bootstrap = "127.0.0.1:" + reserved.getLocalPort();
 
-        assertThat(run("topic", "list")).isEqualTo(1);
+            assertThat(run("topic", "list")).isEqualTo(1);
+        }
         assertThat(err)
-                .startsWith("error: UNAVAILABLE: no broker answers at " + fake.bootstrap())
+                .startsWith("error: UNAVAILABLE: no broker answers at " + bootstrap)
                 .contains("LOGRAFT_BOOTSTRAP (connection refused)", "--profile NAME");
     }
 
@@ -434,7 +441,7 @@ class ClusterCommandsTest {
         List<String> all = new ArrayList<>(List.of(args));
         int status = Main.run(
                 all.toArray(String[]::new),
-                Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
+                Map.of("LOGRAFT_BOOTSTRAP", bootstrap),
                 new PrintStream(outBytes, false, StandardCharsets.UTF_8),
                 new PrintStream(errBytes, true, StandardCharsets.UTF_8));
         out = outBytes.toString(StandardCharsets.UTF_8);

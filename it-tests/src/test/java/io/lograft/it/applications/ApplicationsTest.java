@@ -302,7 +302,7 @@ class ApplicationsTest {
     private List<Client> clientsOf(Role role) {
         List<Client> all = new ArrayList<>(
                 Stream.of(Client.values()).filter(client -> client.has(role)).toList());
-        Collections.rotate(all, storyName.hashCode() + role.ordinal());
+        Collections.rotate(all, (storyName + role).hashCode());
         return TestSize.of(all.subList(0, role == GROUP ? 2 : 1), all);
     }
 

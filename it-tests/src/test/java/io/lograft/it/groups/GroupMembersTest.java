@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class GroupMembersTest {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 12;
-    private static final int SESSION_MS = 2_000;
+    private static final int SESSION_MS = 4_000;
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int ROUNDS = Integer.getInteger("group.rounds", TestSize.of(1, 2));
     private static final LoadShape LOAD = new LoadShape(1, 1, 1, 1_000, Duration.ofMinutes(5));

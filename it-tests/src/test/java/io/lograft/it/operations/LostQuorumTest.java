@@ -59,7 +59,6 @@ class LostQuorumTest {
 
     @Test
     @Order(1)
-    @Tag("long")
     void theClusterComesBackFromAnOldBackup() throws IOException {
         String backup = directory.resolve("backup").toString();
         operator.runs("topic create orders -p 3 -r 3");
@@ -123,7 +122,6 @@ class LostQuorumTest {
 
     @Test
     @Order(2)
-    @Tag("long")
     void theClusterComesBackFromItsLastVoter() throws IOException {
         brokers.kill(brokers.ids());
         loseMetadata(1, 2);

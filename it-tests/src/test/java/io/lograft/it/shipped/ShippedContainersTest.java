@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 @Tag("docker")
 @Tag("root")
+@Tag("long")
 class ShippedContainersTest {
     private static final String INSTALL = "docs/start/install.md";
 
@@ -74,7 +75,6 @@ class ShippedContainersTest {
 
     /** Docker gives a starting container the lowest free address, while the JVMs of the others still have the old ones cached. */
     @Test
-    @Tag("long")
     void twoContainersMaySwapTheirAddresses() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
         clients.awaitLeaders(3);
@@ -90,7 +90,6 @@ class ShippedContainersTest {
     }
 
     @Test
-    @Tag("long")
     void theSecureProfileServesTheAdministratorAlone() throws Exception {
         host.run(PrintedBlock.containing("--profile secure", INSTALL).code());
         clients.awaitLeaders(3);
@@ -115,7 +114,6 @@ class ShippedContainersTest {
     }
 
     @Test
-    @Tag("long")
     void singleContainersAreNotTakenForEachOther() throws Exception {
         String printed = PrintedBlock.containing("docker run", INSTALL).code();
         // The block begins with the build from the sources, which needs a registry.

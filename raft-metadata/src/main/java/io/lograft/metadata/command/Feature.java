@@ -105,7 +105,8 @@ public enum Feature {
     LOG_INVENTORY(9, "the inventory of a log directory"),
     UNCLAIMED_LOGS(9, "keeping a log for a day if the metadata merely lacks it"),
     /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
-    UNCONFIRMED_METADATA(9, "groups that wait after the quorum has gone back to older metadata");
+    UNCONFIRMED_METADATA(9, "groups that wait after the quorum has gone back to older metadata"),
+    CONCURRENT_UPLOADS(9, "uploading several objects of a partition at once");
 
     private final int version;
     private final String description;

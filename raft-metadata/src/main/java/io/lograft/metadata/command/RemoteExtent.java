@@ -48,6 +48,11 @@ public record RemoteExtent(
                 .orElse(endOffset);
     }
 
+    /** Returns true if clients read records from these objects, which the replicas may have deleted. */
+    public boolean isTier() {
+        return hasRecords() && !isBackup;
+    }
+
     public boolean hasRecords() {
         return startOffset < endOffset;
     }

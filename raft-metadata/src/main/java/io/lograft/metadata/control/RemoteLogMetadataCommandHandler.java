@@ -141,16 +141,15 @@ final class RemoteLogMetadataCommandHandler {
                 marker.wasNameReused());
     }
 
-    /** Compaction sees only local records, so it would remove a tombstone and leave its key's value in the bucket. */
+    /**
+     * Compaction sees only local records, so it cannot reach those of a tier. This looks at the topic's own setting, and must
+     * decide old log entries as it did. {@link TopicSettingConflictFinder} checks the value that applies.
+     */
     static Optional<MetadataCommandReply> checkCompaction(ClusterImage image, TopicImage before, TopicImage after) {
         boolean hasTier = image.remote().logs(before.id()).stream()
-                .anyMatch(log -> log.extent().hasRecords() && !log.extent().isBackup());
+                .anyMatch(log -> log.extent().isTier());
         return hasTier && compacts(after) && !compacts(before)
-                ? Optional.of(MetadataCommandReply.refused(
-                        ErrorCode.INVALID_CONFIG,
-                        "topic " + before.name() + " cannot be compacted, because it has records in remote storage."
-                                + " To delete those first, set remote.storage.enable=false and"
-                                + " remote.log.delete.on.disable=true"))
+                ? Optional.of(TopicSettingConflictFinder.refusalToCompact(before.name()))
                 : Optional.empty();
     }
 

@@ -17,6 +17,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,8 +95,8 @@ public final class RestoreMetadataCommandHandler {
     private static MetadataCommandResult exchange(
             ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, TopicImage holder) {
         String name = deleted.topic().name();
-        String otherName = TopicNameExchange.nameOfReplaced(
-                name, step.id(), deleted.topic().growth().incarnation() + 1);
+        String otherName =
+                ReplacedNames.of(name, step.id(), deleted.topic().growth().incarnation() + 1);
         Optional<String> blockedReason = step.exchanges()
                 ? TopicNameExchange.blockedReason(image, holder, otherName).map(why -> ", and keeps it because " + why)
                 : Optional.of(

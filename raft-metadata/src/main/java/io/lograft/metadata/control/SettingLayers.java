@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -132,11 +133,18 @@ public record SettingLayers(ClusterImage image, BrokerId broker) {
 
     /** Returns a topic's settings that override this broker's file, under their topic keys. */
     public SortedMap<String, String> overrides(TopicImage topic) {
+        return overrides(topic.configs(), isOfBrokers(topic));
+    }
+
+    /** Returns the overrides that a deleted topic would have after its restore. */
+    public SortedMap<String, String> overrides(DeletedTopicRecord deleted) {
+        return overrides(deleted.topic().configs(), false);
+    }
+
+    private SortedMap<String, String> overrides(Map<String, String> own, boolean isInternal) {
         SortedMap<String, String> overrides = new TreeMap<>();
-        runTimeLayers()
-                .reversed()
-                .forEach(stored -> overrides.putAll(topicDefaults(stored.values(), topic.internal())));
-        overrides.putAll(topic.configs());
+        runTimeLayers().reversed().forEach(stored -> overrides.putAll(topicDefaults(stored.values(), isInternal)));
+        overrides.putAll(own);
         return overrides;
     }
 
@@ -154,6 +162,11 @@ public record SettingLayers(ClusterImage image, BrokerId broker) {
             }
         });
         return defaults;
+    }
+
+    /** The probe's topic is internal, but has to fail wherever a client's topic would. */
+    public static boolean isOfBrokers(TopicImage topic) {
+        return topic.internal() && !topic.isProbe();
     }
 
     /** Of the changes at run time, only the {@link DurabilityDefaults} reach the brokers' own topics. */

@@ -6,8 +6,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.TopicSettingTable;
-import io.lograft.model.TopicId;
-import java.util.HexFormat;
+import io.lograft.model.ReplacedNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * Frees the name of a deleted topic for its restore. Running clients often create a topic under that name, and write to
- * it. That <i>replaced</i> topic keeps its id and its records under another name. It becomes read-only, because a
+ * it. That <i>replaced</i> topic keeps its id and its records under {@linkplain ReplacedNames another name}. It becomes read-only, because a
  * producer that still knows it by its id would otherwise go on writing there.
  *
  * <p>Producers count their sequences by topic name, so their counts no longer fit the restored log. The metadata
@@ -23,33 +22,11 @@ import java.util.TreeMap;
  * producers. The same happens at a restore under a new name, or after another topic has had the name.
  */
 public final class TopicNameExchange {
-    private static final String MARK = "-replaced-";
-    private static final int FORMER_CHARS_MAX = 200;
-
     private TopicNameExchange() {}
-
-    /**
-     * Returns the new name of the replaced topic, such as {@code orders-replaced-9f3a17c2-1}. It depends only on the
-     * restored topic, so that a repeated call finds it too.
-     */
-    public static String nameOfReplaced(String name, TopicId restored, int incarnation) {
-        return prefixOfReplaced(name) + HexFormat.of().toHexDigits((int) restored.low()) + "-" + incarnation;
-    }
-
-    private static String prefixOfReplaced(String name) {
-        return name.substring(0, Math.min(name.length(), FORMER_CHARS_MAX)) + MARK;
-    }
 
     /** Returns true if the topic had this name until a restore took it. */
     public static boolean hadName(TopicImage topic, String name) {
-        return topic.incarnation() > 0 && topic.name().startsWith(prefixOfReplaced(name));
-    }
-
-    /** Returns true if a restore has taken this topic's name, and no operator has made it writable since. */
-    public static boolean isReplaced(TopicImage topic) {
-        return topic.incarnation() > 0
-                && topic.name().contains(MARK)
-                && TopicSettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false);
+        return topic.incarnation() > 0 && topic.name().startsWith(ReplacedNames.prefixOf(name));
     }
 
     /** Returns why this topic has to keep its name, or empty if it can get the new one. */

@@ -6,6 +6,7 @@ import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.ProbeTopicNames;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -133,5 +134,13 @@ public record TopicImage(
     /** Returns true for the temporary topic of {@code cluster health --probe}, which clients write and brokers delete. */
     public boolean isProbe() {
         return internal && name.startsWith(ProbeTopicNames.PREFIX);
+    }
+
+    /**
+     * Returns false for a topic that only its own name reaches. Kafka's clients and mirrors match their patterns against the list
+     * of all topics, so that list leaves it out.
+     */
+    public boolean isListedForPatterns() {
+        return !isProbe() && !ReplacedNames.isReplaced(name);
     }
 }

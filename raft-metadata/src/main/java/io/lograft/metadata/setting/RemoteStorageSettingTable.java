@@ -2,6 +2,7 @@ package io.lograft.metadata.setting;
 
 import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.matching;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
@@ -67,6 +68,13 @@ public final class RemoteStorageSettingTable {
                     longsFrom(1024).orNoLimit())
             .changes(AT_RUN_TIME_FROM_VERSION_8)
             .described("How fast this broker uploads records. By default there is no limit.");
+
+    public static final Setting<Integer> REMOTE_UPLOAD_CONCURRENCY = ROWS.broker(
+                    "remote.storage.upload.concurrency", ints(1, 16))
+            .byDefault(4)
+            .described(
+                    "How many objects this broker uploads at a time, of one partition or of several. They share the memory for"
+                            + " uploads, so more of them are smaller.");
 
     public static final Setting<Long> REMOTE_DOWNLOAD_RATE = ROWS.broker(
                     "remote.log.manager.fetch.max.bytes.per.second",

@@ -12,6 +12,7 @@ import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ReplacedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,9 +89,9 @@ final class RestoreMetadataCommandHandlerTest {
         TopicImage replaced = world.image().topic(newcomer.topic()).orElseThrow();
         assertThat(restored.id()).isEqualTo(deleted.topic());
         assertThat(List.of(restored.incarnation(), replaced.incarnation())).containsOnly(1);
-        assertThat(replaced.name()).isEqualTo(TopicNameExchange.nameOfReplaced("orders", restored.id(), 1));
-        assertThat(TopicNameExchange.isReplaced(replaced)).isTrue();
-        assertThat(TopicNameExchange.isReplaced(restored)).isFalse();
+        assertThat(replaced.name()).isEqualTo(ReplacedNames.of("orders", restored.id(), 1));
+        assertThat(ReplacedNames.isReplaced(replaced.name())).isTrue();
+        assertThat(ReplacedNames.isReplaced(restored.name())).isFalse();
         assertThat(replaced.partitions()).hasSize(2).allMatch(partition -> partition.leaderEpoch() == 1);
         assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(replaced.toRecord())))
                 .isEqualTo(replaced.toRecord());

@@ -82,7 +82,7 @@ final class BalanceSimulationTest {
     @Test
     @Tag("seeded")
     void everyHistoryOfFailuresEndsWholeAndAtRest() {
-        for (long seed : TestSeeds.of(4 * SEEDS).toArray()) {
+        for (long seed : TestSeeds.of(4L * SEEDS).toArray()) {
             Random random = new Random(seed);
             SimulatedCluster cluster =
                     new SimulatedCluster(random.nextBoolean() ? "-------" : "abcabca", BalanceMistake.NONE, seed);

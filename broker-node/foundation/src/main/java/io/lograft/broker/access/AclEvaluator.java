@@ -10,6 +10,7 @@ import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
 import io.lograft.metadata.access.Subnet;
+import io.lograft.model.ReplacedNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -125,7 +127,7 @@ public final class AclEvaluator {
         Optional<Subnet> address = addressOf(who);
         return new AclDecision(
                 Basis.RULES,
-                Stream.concat(rulesAbout(resource), rulesOfTopic(resource, operation))
+                Stream.concat(rulesFor(resource, operation), rulesOfTopic(resource, operation))
                         .filter(rule -> isFor(rule, who) && isFrom(rule, address) && covers(rule, operation))
                         .max(Comparator.comparing(AccessRule::isDeny)));
     }
@@ -140,10 +142,36 @@ public final class AclEvaluator {
         }
         Matcher subject = TOPIC_SUBJECT.matcher(resource.name());
         return subject.matches()
-                ? rulesAbout(Resource.topic(subject.group("topic")))
+                ? rulesFor(Resource.topic(subject.group("topic")), operation)
                         .filter(rule ->
                                 subject.group("context") == null || rule.isDeny() || operation == Operation.DESCRIBE)
                 : Stream.empty();
+    }
+
+    /**
+     * A replaced topic has the records of its former name, so it has that name's rules. Of those about its new name, the denials
+     * count, and the grants that spell it out. A grant of {@code salaries-*} must not reach what was written to {@code salaries}.
+     */
+    private Stream<AccessRule> rulesFor(Resource resource, Operation operation) {
+        String name = resource.name();
+        if (resource.type() != Resource.Type.TOPIC
+                || operation == Operation.CREATE
+                || !ReplacedNames.isReplaced(name)) {
+            return rulesAbout(resource);
+        }
+        String former = ReplacedNames.formerName(name);
+        Stream<AccessRule> ofLongerNames = !ReplacedNames.mayBeCut(former)
+                ? Stream.empty()
+                : allRules()
+                        .filter(rule -> rule.isDeny()
+                                && rule.resource().type() == Resource.Type.TOPIC
+                                && rule.resource().name().startsWith(former));
+        return Stream.of(
+                        rulesAbout(Resource.topic(former)),
+                        rulesAbout(resource)
+                                .filter(rule -> rule.isDeny() || rule.resource().equals(resource)),
+                        ofLongerNames)
+                .flatMap(Function.identity());
     }
 
     Stream<AccessRule> rulesAbout(Resource resource) {

@@ -13,6 +13,8 @@ import io.lograft.model.Failure;
 public enum BrokerOverloadLimit {
     CONNECTIONS(NetworkSettingTable.CONNECTIONS_MAX.key()),
     CONNECTIONS_OF_ADDRESS(NetworkSettingTable.CONNECTIONS_PER_IP.key()),
+    CONNECTION_RATE(NetworkSettingTable.CONNECTION_RATE_MAX.key()),
+    OPEN_FILES("open-files"),
     NEW_CONNECTIONS("new-connections"),
     HTTP_CONNECTIONS("http-connections"),
     HTTP_RESPONSES("http-responses"),
@@ -32,6 +34,8 @@ public enum BrokerOverloadLimit {
     PUBLISH_STREAMS("publish-streams"),
     FETCH_CALLS("fetch-calls"),
     SUBSCRIBE_STREAMS("subscribe-streams"),
+    FETCH_MEMORY("fetch-memory"),
+    UNREAD_FETCHES("unread-fetches"),
     READ_MEMORY("read-memory"),
     REGISTRY_CONNECTIONS("registry-connections"),
     REST_CONNECTIONS("rest-connections"),

@@ -141,7 +141,10 @@ public final class ConnectionLimitTracker<C> {
 
     /** Adds a connection to the HTTP port, where requests are short and connections are never authenticated. */
     public List<Closing<C>> arriveForHttp(C connection, String address) {
-        return arriveAmong(http, limits.httpMax(), BrokerOverloadLimit.HTTP_CONNECTIONS, connection, address);
+        // Operators and health probes use this port, so no setting closes it to their address.
+        int ofAddressMax = Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address));
+        return arriveAmong(
+                http, limits.httpMax(), ofAddressMax, BrokerOverloadLimit.HTTP_CONNECTIONS, connection, address);
     }
 
     /** Adds a connection to the schema registry. It uses one of the clients' descriptors, not one of the probes'. */
@@ -158,13 +161,18 @@ public final class ConnectionLimitTracker<C> {
             PendingConnections<C> open, BrokerOverloadLimit limit, C connection, String address) {
         long left = limits.descriptors() - limits.reserve() - settledDescriptors() + open.size();
         int countMax = (int) Math.min(limits.registryMax(), Math.max(NEW_OF_ADDRESS_MIN, left));
-        return arriveAmong(open, countMax, limit, connection, address);
+        return arriveAmong(open, countMax, config.maxOf(address), limit, connection, address);
     }
 
     private List<Closing<C>> arriveAmong(
-            PendingConnections<C> open, int countMax, BrokerOverloadLimit limit, C connection, String address) {
+            PendingConnections<C> open,
+            int countMax,
+            int ofAddressMax,
+            BrokerOverloadLimit limit,
+            C connection,
+            String address) {
         open.add(connection, address);
-        if (open.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
+        if (open.sizeOf(address) > ofAddressMax) {
             return List.of(tooManyOf(address, open.evictOf(address)));
         }
         return open.size() > countMax

@@ -49,6 +49,9 @@ public interface HeapAccount {
         }
     };
 
+    /** Counts a request that has to wait for memory. */
+    default void countWait() {}
+
     /** Counts these bytes from now on. Any thread reads them, so the supplier must take no lock. */
     void count(LongSupplier bytes);
 

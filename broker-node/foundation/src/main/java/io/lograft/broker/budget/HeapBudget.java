@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -83,6 +84,11 @@ public final class HeapBudget {
         return accounts.get(category).usedBytes();
     }
 
+    /** Returns how many requests of a category have had to wait for memory. */
+    public long waitCount(MemoryBudgetCategory category) {
+        return accounts.get(category).waits.get();
+    }
+
     /** Returns what state and requests may take together now. */
     public long sharedBytes() {
         return sharedBytes;
@@ -134,6 +140,7 @@ public final class HeapBudget {
     }
 
     private final class Account implements HeapAccount {
+        private final AtomicLong waits = new AtomicLong();
         private final MemoryBudgetCategory category;
 
         /** Replaced as a whole, so that adding up allocates nothing. */
@@ -156,6 +163,11 @@ public final class HeapBudget {
             LongSupplier[] more = Arrays.copyOf(counters, counters.length + 1);
             more[more.length - 1] = bytes;
             counters = more;
+        }
+
+        @Override
+        public void countWait() {
+            waits.incrementAndGet();
         }
 
         @Override

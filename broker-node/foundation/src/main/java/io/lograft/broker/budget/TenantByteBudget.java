@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Divides a memory budget of the broker among tenants (users, or the addresses of anonymous clients). Each tenant is
@@ -39,6 +40,7 @@ public final class TenantByteBudget {
 
     private final long size;
     private final HeapAccount heap;
+    private final Runnable countWait;
 
     // These, and the fields of holders and claims, are guarded by this object's monitor.
     private final Map<Tenant, Holder> holders = new HashMap<>();
@@ -54,6 +56,11 @@ public final class TenantByteBudget {
 
     /** Creates a budget whose requests also wait while the heap has no room for them. */
     public TenantByteBudget(long size, HeapAccount heap) {
+        this(size, heap, heap::countWait);
+    }
+
+    private TenantByteBudget(long size, HeapAccount heap, Runnable countWait) {
+        this.countWait = countWait;
         this.size = size;
         this.heap = heap;
         heap.count(() -> held);
@@ -61,8 +68,8 @@ public final class TenantByteBudget {
     }
 
     /** Creates a budget that counts against the heap, but never waits for it. It must be small. */
-    public static TenantByteBudget forSmallRequests(long size, HeapAccount heap) {
-        TenantByteBudget budget = new TenantByteBudget(size);
+    public static TenantByteBudget ignoringHeap(long size, HeapAccount heap) {
+        TenantByteBudget budget = new TenantByteBudget(size, HeapAccount.NONE, heap::countWait);
         heap.count(() -> budget.held);
         return budget;
     }
@@ -88,7 +95,8 @@ public final class TenantByteBudget {
         held += bytes;
     }
 
-    private long counted(long bytes) {
+    /** Returns how much of a request is charged. */
+    public long counted(long bytes) {
         return Math.min(bytes, TenantFairSharePool.shareOf(size));
     }
 
@@ -165,6 +173,15 @@ public final class TenantByteBudget {
          * reserved. If the tenant has changed since the last request, all that the claim holds moves to the new one.
          */
         public boolean take(Tenant tenant, long bytes, Runnable granted) {
+            return take(tenant, bytes, Optional.of(granted));
+        }
+
+        /** Reserves the bytes if that needs no wait. */
+        public boolean tryTake(Tenant tenant, long bytes) {
+            return take(tenant, bytes, Optional.empty());
+        }
+
+        private boolean take(Tenant tenant, long bytes, Optional<Runnable> granted) {
             List<Waiter> others;
             boolean isTaken;
             synchronized (TenantByteBudget.this) {
@@ -172,11 +189,12 @@ public final class TenantByteBudget {
                 isTaken = holder.waiters.isEmpty() && !isTurnKept() && allows(holder, counted(bytes));
                 if (isTaken) {
                     add(counted(bytes));
-                } else {
+                } else if (granted.isPresent()) {
+                    countWait.run();
                     if (holder.waiters.isEmpty()) {
                         turns.add(holder);
                     }
-                    holder.waiters.addLast(new Waiter(this, counted(bytes), granted));
+                    holder.waiters.addLast(new Waiter(this, counted(bytes), granted.get()));
                 }
             }
             notifyGranted(others);

@@ -51,7 +51,8 @@ public final class TenantFairSharePool {
         size = sizeForShare(share);
     }
 
-    static long sizeForShare(long share) {
+    /** Returns the size of the smallest pool or budget in which a single tenant can get this share. */
+    public static long sizeForShare(long share) {
         return share + Math.ceilDiv(share, HELD_PER_FREE);
     }
 
@@ -60,7 +61,8 @@ public final class TenantFairSharePool {
         return shareOf(size);
     }
 
-    static long shareOf(long size) {
+    /** Returns the share of a tenant that has a pool or budget of this size to itself. */
+    public static long shareOf(long size) {
         return size * HELD_PER_FREE / (HELD_PER_FREE + 1);
     }
 
@@ -153,6 +155,10 @@ public final class TenantFairSharePool {
         public boolean hasRoom(long more) {
             Account own = account;
             return own == null || allows(own.held.get(), more);
+        }
+
+        public synchronized long amount() {
+            return amount;
         }
 
         /** Returns the total of all the tenant's leases. Takes no lock. */

@@ -693,6 +693,12 @@ public enum Metric {
             Type.GAUGE,
             "lograft_heap_budget_limit_bytes",
             "The heap that state and requests may take together."),
+    MEMORY_WAITS(
+            Section.LIMITS,
+            Type.COUNTER,
+            "lograft_memory_waits",
+            "Requests that had to wait for their part of the memory plan.",
+            "use"),
     MEMORY_USED(
             Section.LIMITS,
             Type.GAUGE,

@@ -17,7 +17,6 @@ import io.lograft.model.Failure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -213,17 +212,18 @@ public final class ConnectionAdmission {
         });
     }
 
-    /**
-     * Applies the client limits. Returns the reason if the client is rejected, and the caller must then close its
-     * connection.
-     */
-    Optional<Failure> admitClient(ConnectionPermit permit, String address, Tenant tenant) {
+    /** Applies the client limits. Returns the limit that leaves no room for the client, if there is one. */
+    Optional<Closing<ConnectionPermit>> admitClient(ConnectionPermit permit, String address, Tenant tenant) {
         Optional<Closing<ConnectionPermit>> closing = withTable(all -> all.admitClient(permit, address, tenant));
         if (closing.isPresent() && closing.get().connection() == permit) {
-            return closing.map(own -> budgets.refusals().refuse(own.limit(), own.why()));
+            return closing;
         }
         closing.ifPresent(this::close);
         return Optional.empty();
+    }
+
+    Failure refuse(Closing<ConnectionPermit> closing) {
+        return budgets.refusals().refuse(closing.limit(), closing.why());
     }
 
     boolean admitBroker(ConnectionPermit permit) {
@@ -293,11 +293,15 @@ public final class ConnectionAdmission {
     }
 
     private ChannelHandler acceptThrottle(ConnectionRateLimiter rate, BooleanSupplier isCrowded) {
-        return new ChannelInboundHandlerAdapter() {
+        return new AcceptFailureCounter(budgets.refusals()) {
             @Override
             public void channelRead(ChannelHandlerContext port, Object accepted) {
-                long pauseMs = rate.pauseMs(
-                        TimeUnit.NANOSECONDS.toMillis(port.executor().ticker().nanoTime()));
+                long nowMs =
+                        TimeUnit.NANOSECONDS.toMillis(port.executor().ticker().nanoTime());
+                if (rate.hasDelayed(nowMs)) {
+                    budgets.refusals().refuse(BrokerOverloadLimit.CONNECTION_RATE, "new connections have to wait");
+                }
+                long pauseMs = rate.pauseMs(nowMs);
                 // Connections that were accepted together may still come after a pause has begun.
                 if (port.channel().config().isAutoRead()) {
                     boolean isAhead = inTransit.get() > IN_TRANSIT_MAX || isCrowded.getAsBoolean();

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * Closes a broker's connections at the socket level, because gRPC's own close would wait forever for a connection's
  * open streams to end. Thread-safe.
  */
-final class ConnectionCloser {
+public final class ConnectionCloser {
     /** The time that calls in flight get to finish, while brokers also reconnect to each other. */
     private static final long GRACE_MS = 5_000;
 
@@ -20,7 +20,7 @@ final class ConnectionCloser {
         connection.eventLoop().schedule(() -> closeNow(connection), GRACE_MS, TimeUnit.MILLISECONDS);
     }
 
-    static void closeNow(Channel connection) {
+    public static void closeNow(Channel connection) {
         ChannelHandlerContext first = connection.pipeline().firstContext();
         if (first == null) {
             connection.close();

@@ -1,6 +1,7 @@
 package io.lograft.broker.transport;
 
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.budget.ConnectionLimitTracker.Closing;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.Failure;
@@ -60,13 +61,22 @@ public final class ConnectionPermit {
      * the caller then tells the client if it can, and calls {@link #close}.
      */
     public Optional<Failure> admit(CallerIdentity who) {
+        return limitAgainst(who).map(admission::refuse);
+    }
+
+    /** Like {@link #admit}, for a call that is served anyway. A connection without room goes on counting as a new one. */
+    public void admitIfRoom(CallerIdentity who) {
+        limitAgainst(who);
+    }
+
+    private Optional<Closing<ConnectionPermit>> limitAgainst(CallerIdentity who) {
         if (who.isBroker()) {
             admitBroker();
         }
         if (isAdmitted) {
             return Optional.empty();
         }
-        Optional<Failure> refusal = admission.admitClient(this, who.host(), Tenant.of(who));
+        Optional<Closing<ConnectionPermit>> refusal = admission.admitClient(this, who.host(), Tenant.of(who));
         if (refusal.isEmpty()) {
             countFor(Tenant.of(who));
         }

@@ -233,7 +233,10 @@ public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable 
      * Returns a bootstrap for HTTP, on a thread that writes no log, so that probes get a response while a disk hangs.
      */
     public ServerBootstrap httpServer() {
-        return new ServerBootstrap().group(httpLoop).channelFactory(serverSockets);
+        return new ServerBootstrap()
+                .group(httpLoop)
+                .channelFactory(serverSockets)
+                .handler(new AcceptFailureCounter(admission.budgets().refusals()));
     }
 
     public BlockedThreadSocketCloser blockedSockets() {

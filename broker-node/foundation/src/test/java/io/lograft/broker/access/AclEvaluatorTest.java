@@ -9,6 +9,8 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
+import io.lograft.model.ReplacedNames;
+import io.lograft.model.TopicId;
 import java.net.InetAddress;
 import java.util.EnumSet;
 import java.util.List;
@@ -221,6 +223,39 @@ class AclEvaluatorTest {
                             .quota(Quota.Kind.PRODUCER_BYTE_RATE, "alice", "app"))
                     .contains(levels.get(first));
         }
+    }
+
+    /** Whatever the ACLs are, a rename gives nobody a right, unless an ACL spells the new name out. */
+    @Test
+    void aReplacedTopicAllowsNothingThatItsFormerNameDenies() {
+        Random random = new Random(16);
+        String longName = "s".repeat(230);
+        int allowedCount = 0;
+        for (int round = 0; round < 3_000; round++) {
+            List<String> names = List.of("salaries", "salaries-", "sal", "salaries-r", "*", longName, "ss");
+            AccessEntry[] rules = Stream.generate(() -> new AccessRule(
+                            "User:alice",
+                            "*",
+                            pick(random, List.of(Operation.ALL, Operation.READ, Operation.DESCRIBE)),
+                            Resource.topic(pick(random, names)),
+                            random.nextBoolean(),
+                            random.nextInt(3) == 0))
+                    .limit(4)
+                    .toArray(AccessEntry[]::new);
+            AclEvaluator rights = rights(rules);
+            String former = pick(random, List.of("salaries", longName));
+            String replaced = ReplacedNames.of(former, new TopicId(1, random.nextLong()), 1);
+            for (Operation operation : List.of(Operation.READ, Operation.DESCRIBE, Operation.DELETE)) {
+                if (rights.decide(ALICE, operation, Resource.topic(replaced)).isAllowed()) {
+                    allowedCount++;
+                    assertThat(rights.decide(ALICE, operation, Resource.topic(former))
+                                    .isAllowed())
+                            .as("%s on %s by %s", operation, former, List.of(rules))
+                            .isTrue();
+                }
+            }
+        }
+        assertThat(allowedCount).isGreaterThan(500);
     }
 
     private static AclEvaluator rights(AccessEntry... entries) {

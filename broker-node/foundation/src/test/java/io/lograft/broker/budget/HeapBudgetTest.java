@@ -230,7 +230,7 @@ final class HeapBudgetTest {
             assertThat(lease.tryTake(20_000)).as("%s", category).isTrue();
             assertThat(lease.tryTake(20_000)).as("%s", category).isFalse();
         }
-        TenantByteBudget.Claim small = TenantByteBudget.forSmallRequests(
+        TenantByteBudget.Claim small = TenantByteBudget.ignoringHeap(
                         1 << 20, heap.account(MemoryBudgetCategory.KAFKA_REQUESTS))
                 .claim();
         assertThat(small.take(USER, 100_000, () -> {})).isTrue();

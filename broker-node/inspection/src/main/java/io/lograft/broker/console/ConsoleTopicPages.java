@@ -24,6 +24,7 @@ import io.lograft.client.TransactionDescription;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Comparator;
@@ -82,7 +83,11 @@ final class ConsoleTopicPages {
             List<Operations.Setting> settings,
             Optional<Long> recordCount,
             String state,
-            TopicDenials denials) {}
+            TopicDenials denials,
+            Optional<Replaced> replaced) {}
+
+    /** The topic that had this one's name until its restore, and the command that copies its records. */
+    record Replaced(String name, String command) {}
 
     record PartitionRow(
             @Json.Flat ClusterJson.Partition partition,
@@ -197,7 +202,15 @@ final class ConsoleTopicPages {
                         request.denial(Operation.WRITE, resource),
                         request.denial(Operation.ALTER_CONFIGS, resource),
                         request.denial(Operation.ALTER, resource),
-                        request.denial(Operation.DELETE, resource)));
+                        request.denial(Operation.DELETE, resource)),
+                image.topic(topic.name()).flatMap(this::replacedBy));
+    }
+
+    private Optional<Replaced> replacedBy(TopicImage restored) {
+        return image.topic(ReplacedNames.of(restored.name(), restored.id(), restored.incarnation()))
+                .filter(other -> caller.maySee(other.name()))
+                .map(other -> new Replaced(
+                        other.name(), "lograft topic restore " + restored.name() + " --id " + restored.id()));
     }
 
     /** Returns the topic's record count, or empty while a leader does not respond. */

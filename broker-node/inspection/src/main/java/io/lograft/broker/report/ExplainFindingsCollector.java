@@ -97,6 +97,9 @@ public record ExplainFindingsCollector(Admin admin) {
                     .affecting(new TopicPartition(topic.name(), partition.number()), partition.leader())
                     .forEach(finding -> findings.add(explained(finding, ofCluster)));
             findings.addAll(new TransactionFindingsCollector(admin).aboutPartition(topic.name(), partition));
+            partition.log().stream()
+                    .flatMap(log -> log.holds().stream())
+                    .forEach(hold -> findings.add(Finding.withoutAdvice(hold.description())));
             byNumber.put(partition.number(), findings);
         }
         return byNumber;

@@ -76,6 +76,11 @@ final class ObservationFindings {
                     case MIRROR_STALLED ->
                         new Rule(Duration.ofMinutes(5), "makes no progress", "run \"lograft mirror describe\"");
                     case MIRROR_FAILED -> new Rule(Duration.ZERO, "has failed", "run \"lograft mirror describe\"");
+                    case SETTINGS_CONFLICT ->
+                        new Rule(
+                                Duration.ofMinutes(1),
+                                "cannot reach the records in remote storage",
+                                "give the topic cleanup.policy=delete; until then it keeps all tombstones, and no retention applies");
                     case SECURITY -> new Rule(Duration.ZERO, "", "");
                     case FILES_DIFFER ->
                         new Rule(
@@ -158,6 +163,7 @@ final class ObservationFindings {
         if (one.subject().isEmpty()) {
             return switch (one.kind()) {
                 case RETENTION_BEHIND -> "retention";
+                case SETTINGS_CONFLICT -> "compaction";
                 case MIRROR_BEHIND, MIRROR_STALLED, MIRROR_FAILED -> "its mirror";
                 default -> "requests";
             };

@@ -105,7 +105,7 @@ public final class Compaction {
         }
 
         long passedHorizonMs() {
-            return config.cleanup().compaction().restoreHold().passedHorizonMs(nowMs);
+            return config.cleanup().passedHorizonMs(nowMs);
         }
     }
 

@@ -5,6 +5,7 @@ import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionSegmentInfo;
 import io.lograft.broker.log.compact.TombstoneHold;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.SourceLogState;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class CompactionProgressTracker {
     }
 
     Optional<CompactionPolicy.Plan> plan(List<SegmentView> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
-        if (!cleanup.compacts() || cleanup.isPaused()) {
+        if (!cleanup.compacts() || !cleanup.allows(Deletion.COMPACTION)) {
             return Optional.empty();
         }
         List<CompactionSegmentInfo> shapes =
@@ -63,10 +64,9 @@ final class CompactionProgressTracker {
                 nowMs);
         long horizonMs = hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE;
         boolean reachesUnknownHorizons = horizonsUnknownBelow > 0 && plan.end() >= horizonsUnknownBelow;
-        return Optional.of(plan.orOnceTombstonesMayGo(
-                        reachesUnknownHorizons ? 0 : horizonMs,
-                        cleanup.compaction().restoreHold().passedHorizonMs(nowMs))
-                .orToReach(requestedCleanedTo));
+        return Optional.of(
+                plan.orOnceTombstonesMayGo(reachesUnknownHorizons ? 0 : horizonMs, cleanup.passedHorizonMs(nowMs))
+                        .orToReach(requestedCleanedTo));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.TombstoneHold;
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.model.BrokerId;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,9 +24,14 @@ public final class PeerCompaction {
     /** Returns the offset to which the other replicas are to be compacted, if they must be asked now. */
     public OptionalLong nextRequest(long nowMs) {
         return contents.config().cleanup().compacts()
-                        && !contents.config().cleanup().isPaused()
+                        && contents.config().cleanup().allows(Deletion.TOMBSTONES)
                 ? compactions.hold().nextRequest(compactions.nextHorizonMs(), nowMs)
                 : OptionalLong.empty();
+    }
+
+    /** Returns true if the last compaction had to keep expired tombstones for the other replicas. */
+    public boolean holdsTombstones() {
+        return compactions.hold().isHolding();
     }
 
     /** Takes how far each other replica is compacted. The value is empty for one that has not answered. */

@@ -9,6 +9,7 @@ import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.DiskFullException;
@@ -273,7 +274,7 @@ final class CompactionTest {
         roll(harness);
         assertThat(isDue(harness)).isTrue();
 
-        harness.log.reconfigure(CONFIG.withCleanup(CONFIG.cleanup().paused()));
+        harness.log.reconfigure(CONFIG.withCleanup(CONFIG.cleanup().heldBy(DeletionHold.Reason.PAUSE)));
         assertThat(harness.log.compactionPlan(3, nowMs)).isEmpty();
 
         harness.log.reconfigure(CONFIG);

@@ -87,18 +87,18 @@ public final class KafkaHandlerTable {
      * Creates an empty table.
      *
      * @param controller submits the metadata changes of admin requests
-     * @param fetchBytes the memory for the records of all fetches and share fetches
+     * @param fetchMemory the memory for the records of all fetches and share fetches
      */
     public KafkaHandlerTable(
             KafkaMetadataView cluster,
             TimedMetadataCommandSubmitter controller,
             ProduceLimits limits,
-            long fetchBytes,
+            FetchMemoryLimiter fetchMemory,
             BrokerMetrics metrics) {
         this.cluster = cluster;
         this.batches = new MetadataCommandBatchFactory(cluster, controller, limits);
         this.limits = limits;
-        this.fetchMemory = new FetchMemoryLimiter(fetchBytes);
+        this.fetchMemory = fetchMemory;
         this.metrics = metrics;
         metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.KAFKA_FETCHES.label(), fetchMemory::heldBytes);
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.monitoring;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.RepairService;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
@@ -126,6 +127,9 @@ public final class BrokerHealthObserver {
         }
         ReplicaFileMaintenance.RetentionDelay retention = replica.storage().retentionDelay();
         observations.addDelay(Problem.RETENTION_BEHIND, name, "retention", retention.durationMs(), retention.cause());
+        if (replica.storage().deletionHolds().stream().anyMatch(hold -> hold.reason() == DeletionHold.Reason.TIER)) {
+            observations.addCondition(Problem.SETTINGS_CONFLICT, name, "", "");
+        }
     }
 
     /** Clients leave a replica that has lost its role, and an offset that has expired. What failed there is over then. */

@@ -17,8 +17,13 @@ public final class LimitRefusalObserver implements BrokerHealthObserver.Source {
      * The limits at which any client is refused. The others refuse only a client that has used up its own share, or is too
      * slow. The limit on producers reports itself.
      */
-    private static final List<BrokerOverloadLimit> SHARED =
-            List.of(BrokerOverloadLimit.CONNECTIONS, BrokerOverloadLimit.GROUP_STATE, BrokerOverloadLimit.HEAP);
+    private static final List<BrokerOverloadLimit> SHARED = List.of(
+            BrokerOverloadLimit.CONNECTIONS,
+            BrokerOverloadLimit.CONNECTION_RATE,
+            BrokerOverloadLimit.OPEN_FILES,
+            BrokerOverloadLimit.FETCH_MEMORY,
+            BrokerOverloadLimit.GROUP_STATE,
+            BrokerOverloadLimit.HEAP);
 
     private final List<LimitRejectionCounter> counters;
     private final UnservedRequestTracker refusals;

@@ -5,6 +5,7 @@ import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.SaslMechanisms;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -20,6 +21,7 @@ import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
+import io.lograft.broker.kafka.fetch.FetchMemoryLimiter;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
@@ -81,6 +83,7 @@ public final class ServedBroker implements AutoCloseable {
 
     private static final int TRANSACTION_ROUNDS = 12;
 
+    public final LimitRejectionCounter refusals = new LimitRejectionCounter();
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private final List<Submitted> submitted = new ArrayList<>();
@@ -184,7 +187,11 @@ public final class ServedBroker implements AutoCloseable {
                         : known.kafkaAddresses());
         ProduceLimits limits = new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000);
         KafkaHandlerTable handlers = new KafkaHandlerTable(
-                        cluster, this::submit, limits, memoryBytes, BrokerMetrics.NONE)
+                        cluster,
+                        this::submit,
+                        limits,
+                        new FetchMemoryLimiter(memoryBytes, refusals),
+                        BrokerMetrics.NONE)
                 .addWrites(
                         new ProduceBatchDispatcher.Environment(broker.registry(), this::leadership, broker.loops()),
                         new LocalReplicaDescriber(broker.registry(), this::leadership),

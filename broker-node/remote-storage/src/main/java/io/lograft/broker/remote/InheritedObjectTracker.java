@@ -1,5 +1,6 @@
 package io.lograft.broker.remote;
 
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import java.util.List;
@@ -42,7 +43,7 @@ final class InheritedObjectTracker {
         if (!isReported
                 || !backoff.isOver(nowMs)
                 || entries.isEmpty()
-                || tick.log().cleanup().isPaused()) {
+                || !tick.log().cleanup().allows(Deletion.BY_AGE)) {
             return Optional.empty();
         }
         isReported = false;

@@ -27,8 +27,15 @@ public sealed interface RemoteLogEffect {
      *
      * @param endOffset no batch reaches beyond it; the object ends earlier if it is full
      * @param previous the object that ends at the offset, which has the producers there
+     * @param mayContinue if the object is full and more records follow, the result may be {@link RemoteLogEvent.UploadBegun}
      */
-    record Upload(String key, long fromOffset, long endOffset, Optional<RemoteObject> previous, AppendTimes appendTimes)
+    record Upload(
+            String key,
+            long fromOffset,
+            long endOffset,
+            Optional<RemoteObject> previous,
+            AppendTimes appendTimes,
+            boolean mayContinue)
             implements RemoteLogEffect {}
 
     /**

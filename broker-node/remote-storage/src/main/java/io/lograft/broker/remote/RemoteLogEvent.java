@@ -17,6 +17,7 @@ public sealed interface RemoteLogEvent {
      *
      * @param isTailPending its topic is sealed, and the quorum waits for its {@link RemoteLogEffect.ConfirmTail}
      * @param mayNestPages all brokers can read a page that lists pages
+     * @param mayUploadAhead all brokers know that an object may be stored without the one in front of it
      */
     record Tick(
             LogSnapshotForUpload log,
@@ -24,7 +25,8 @@ public sealed interface RemoteLogEvent {
             RemoteManifest.Topic topic,
             long wallMs,
             boolean isTailPending,
-            boolean mayNestPages)
+            boolean mayNestPages,
+            boolean mayUploadAhead)
             implements RemoteLogEvent {}
 
     record ManifestLoaded(RemoteManifest manifest) implements RemoteLogEvent {}
@@ -34,7 +36,10 @@ public sealed interface RemoteLogEvent {
     /** The entries of a manifest that replaces a lost one. */
     record ObjectsFound(List<RemoteObject> entries) implements RemoteLogEvent {}
 
-    /** An object was uploaded; {@code epochs} are the leader epochs of its batches. */
+    /** An object is on its way to the store, and the next upload has to follow it. */
+    record UploadBegun(RemoteObject object, List<EpochStart> epochs) implements RemoteLogEvent {}
+
+    /** An object is stored, and so are those that were begun before it. {@code epochs} are the leader epochs of its batches. */
     record Uploaded(RemoteObject object, List<EpochStart> epochs) implements RemoteLogEvent {}
 
     /** The records below this offset have expired. It is 0 if none is overdue. */

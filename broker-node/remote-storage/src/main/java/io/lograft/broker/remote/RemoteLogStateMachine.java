@@ -1,6 +1,7 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.RemoteUploadPhase.Building;
 import io.lograft.broker.remote.RemoteUploadPhase.Changing;
@@ -28,7 +29,8 @@ import java.util.function.LongSupplier;
  * <p>A failed object upload is abandoned, and left to the {@link RemoteGarbageCollector}. Storing and committing a
  * manifest are retried until the metadata shows the pointer, because a commit without a response may still take effect.
  *
- * <p>The caller carries out the I/O actions. Only one is in flight at a time, and each starts on a tick. The requests
+ * <p>The caller carries out the I/O actions. Only one is in flight at a time, and each starts on a tick. But the upload of a backlog
+ * goes on to the next object while the last ones are still on their way, and commits them with one manifest. The requests
  * of the {@link RemoteSweeper} run beside them. Owned by: the caller's event loop.
  */
 public final class RemoteLogStateMachine {
@@ -70,6 +72,9 @@ public final class RemoteLogStateMachine {
     /** The last step has failed, and expiry has not been considered since. */
     private boolean hasFailed;
 
+    /** An upload has failed since the last commit. The next object goes alone, so that those before a lasting fault are committed. */
+    private boolean uploadsOneObject;
+
     /** The records below have waited for a whole interval or are asked for, and are uploaded even if they take several objects. */
     private long overdueOffset;
 
@@ -108,7 +113,7 @@ public final class RemoteLogStateMachine {
             requestUploadBelow(Math.min(awaitedStart.orElse(0), tick.log().stableOffset()));
             expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
-            boolean mayDelete = !tick.log().cleanup().isPaused();
+            boolean mayDelete = tick.log().cleanup().allows(Deletion.OBJECTS);
             if (inFlight instanceof InFlight.Nothing) {
                 settle(nowMs);
                 Optional<RemoteLogEffect> deletion = mayDelete ? collector.deletion(nowMs) : Optional.empty();
@@ -176,6 +181,7 @@ public final class RemoteLogStateMachine {
             lostPages.allowForeignRebuild();
         }
         pointer = committed;
+        uploadsOneObject = false;
         phase = new Idle();
         if (inFlight instanceof InFlight.Awaiting) {
             inFlight = new InFlight.Outdated();
@@ -311,14 +317,14 @@ public final class RemoteLogStateMachine {
             return Optional.empty();
         }
         if (policy.isRewriteDue(present, isUploadDue(policy), keys.prefix())) {
-            return Optional.of(upload(new Building(emptyBuilder(policy), log.stableOffset()), log));
+            return Optional.of(upload(new Building(emptyBuilder(policy), log.stableOffset()), policy));
         }
         if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
             present.continueFrom(log);
             overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
             // A part of a compacted log lacks the keys whose newer values are in the rest.
             long endOffset = present.isBackup() ? log.stableOffset() : present.endOffset() + 1;
-            return Optional.of(upload(new Building(present, endOffset), log));
+            return Optional.of(upload(new Building(present, endOffset), policy));
         }
         return policy.tick().isTailPending() ? finishTail(present, policy) : Optional.empty();
     }
@@ -397,15 +403,26 @@ public final class RemoteLogStateMachine {
         return policy.isUploadDue() || (policy.copies() && from < overdueOffset);
     }
 
-    private RemoteLogEffect upload(Building building, LogSnapshotForUpload log) {
+    private RemoteLogEffect upload(Building building, RemoteUploadPolicy policy) {
         phase = building;
+        LogSnapshotForUpload log = policy.tick().log();
         RemoteManifestBuilder builder = building.builder();
+        long from = builder.endOffset();
+        // The next object has to be worth its request too.
+        boolean mayContinue = policy.tick().mayUploadAhead()
+                && !uploadsOneObject
+                && !builder.isBackup()
+                && building.begunCount() + 1 < limits.objectsPerManifest()
+                && log.stableBytesFrom(from) >= 2L * limits.objectBytes();
         return new RemoteLogEffect.Upload(
-                newKey(RemoteObjectKeys.OBJECT, builder.endOffset()),
-                builder.endOffset(),
+                building.begunCount() == 0
+                        ? newKey(RemoteObjectKeys.OBJECT, from)
+                        : collector.reserve(keys.aheadKey(from, random.getAsLong())),
+                from,
                 log.stableOffset(),
                 builder.entries().reversed().stream().findFirst(),
-                log.appendTimes());
+                log.appendTimes(),
+                mayContinue);
     }
 
     private Optional<RemoteLogEffect> continueBuilding(Building building, RemoteUploadPolicy policy, long nowMs) {
@@ -425,8 +442,8 @@ public final class RemoteLogStateMachine {
                 && builder.isBackup()
                 && builder.endOffset() < Math.min(log.compactionReach(), log.stableOffset());
         return Optional.of(
-                builder.endOffset() < building.endOffset() || isOvertaken
-                        ? upload(building, log)
+                builder.endOffset() < building.endOffset() || isOvertaken || building.begunCount() > 0
+                        ? upload(building, policy)
                         : propose(builder, policy));
     }
 
@@ -481,8 +498,15 @@ public final class RemoteLogStateMachine {
                 phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0);
                 searchBackoff.succeeded();
             }
+            case RemoteLogEvent.UploadBegun begun -> {
+                Building building = (Building) phase;
+                building.builder().append(begun.object(), begun.epochs());
+                phase = new Building(building.builder(), building.endOffset(), building.begunCount() + 1);
+            }
             case RemoteLogEvent.Uploaded uploaded -> {
-                ((Building) phase).builder().append(uploaded.object(), uploaded.epochs());
+                Building building = (Building) phase;
+                building.builder().append(uploaded.object(), uploaded.epochs());
+                phase = new Building(building.builder(), building.endOffset());
                 restoreHold.storeSucceeded();
             }
             case RemoteLogEvent.Succeeded done -> {
@@ -537,6 +561,7 @@ public final class RemoteLogStateMachine {
             restoreHold.storeFailed(nowMs);
         }
         if (effect instanceof RemoteLogEffect.Upload) {
+            uploadsOneObject = true;
             abandon();
         }
     }

@@ -29,8 +29,13 @@ sealed interface RemoteUploadPhase {
      * Objects are being uploaded, a page is being unfolded, or a lost manifest is being replaced.
      *
      * @param endOffset the manifest is complete once it ends here or later; 0 if nothing is uploaded
+     * @param begunCount how many of the builder's last objects may not be stored yet
      */
-    record Building(RemoteManifestBuilder builder, long endOffset) implements RemoteUploadPhase {}
+    record Building(RemoteManifestBuilder builder, long endOffset, int begunCount) implements RemoteUploadPhase {
+        Building(RemoteManifestBuilder builder, long endOffset) {
+            this(builder, endOffset, 0);
+        }
+    }
 
     /** A new pointer is chosen, but not committed yet. */
     sealed interface Changing extends RemoteUploadPhase {

@@ -1,5 +1,7 @@
 package io.lograft.broker.remote;
 
+import io.lograft.broker.log.config.Deletion;
+import io.lograft.broker.log.config.DeletionGate;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.retention.RetentionPolicy;
@@ -92,15 +94,12 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
     long startOffset(RemoteManifestBuilder builder) {
         if (builder.isBackup()) {
             return Math.max(
-                    log().startOffset(),
-                    Math.min(
-                            overdueBelow,
-                            Math.min(log().heldFrom(), log().restorePoint().unreadFrom())));
+                    log().startOffset(), Math.min(overdueBelow, log().gate().heldFrom(Deletion.BY_AGE)));
         }
         // Records that the local log has are readable without their objects.
         return Math.max(
                 Math.max(log().wantedStartOffset(), Math.min(deletedBelow, log().startOffset())),
-                retainedFrom(objects(builder.entries()), builder.endOffset(), log().heldFrom()));
+                retainedFrom(objects(builder.entries()), builder.endOffset(), log().gate()));
     }
 
     /** Returns the highest {@link RemoteObject#level} that a new page may have. */
@@ -119,7 +118,8 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
      * Where retention would have a tier start if no queue held it. Without {@code entries}, all objects count as one.
      */
     long expiredBelow(List<RemoteObject> entries) {
-        return retainedFrom(entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), Long.MAX_VALUE);
+        return retainedFrom(
+                entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), log().standingGate());
     }
 
     private List<SegmentRetentionInfo> allAsOne() {
@@ -143,12 +143,12 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
 
     /** A later start, if retention takes all that is uploaded. The pointer tells that without the manifest. */
     OptionalLong startBeyondAllObjects() {
-        return ifBeyondAllObjects(retainedFrom(allAsOne(), extent().endOffset(), log().heldFrom()));
+        return ifBeyondAllObjects(retainedFrom(allAsOne(), extent().endOffset(), log().gate()));
     }
 
     /** The same for {@code retention.bytes} alone, whatever the readers of a restored topic have not read. */
     OptionalLong startBeyondAllObjectsBySize() {
-        return ifBeyondAllObjects(surplusBelow(allAsOne(), extent().endOffset(), log().heldFrom()));
+        return ifBeyondAllObjects(surplusBelow(allAsOne(), extent().endOffset(), log().gate()));
     }
 
     private OptionalLong ifBeyondAllObjects(long start) {
@@ -172,27 +172,26 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
                 : expired;
     }
 
-    private long retainedFrom(List<SegmentRetentionInfo> objects, long end, long heldFrom) {
+    private long retainedFrom(List<SegmentRetentionInfo> objects, long end, DeletionGate gate) {
         if (!log().cleanup().expiresRecords()) {
             return 0;
         }
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(tick.wallMs()) : OptionalLong.empty();
-        long limit = Math.min(
-                log().highWatermark(), Math.min(heldFrom, log().restorePoint().unreadFrom()));
+        long limit = Math.min(log().highWatermark(), gate.heldFrom(Deletion.BY_AGE));
         long start = Math.max(
                 RetentionPolicy.logStart(wholeLog(objects, end), log().cleanup().retention(), limit, wallMs),
                 Math.min(overdueBelow, limit));
         // Without uploads, nothing else limits the local log, so its size ranks above unread records.
-        long surplus = copies() ? 0 : surplusBelow(objects, end, heldFrom);
+        long surplus = copies() ? 0 : surplusBelow(objects, end, gate);
         return surplus > end ? Math.max(start, surplus) : start;
     }
 
-    private long surplusBelow(List<SegmentRetentionInfo> objects, long end, long heldFrom) {
+    private long surplusBelow(List<SegmentRetentionInfo> objects, long end, DeletionGate gate) {
         return log().cleanup().expiresRecords()
                 ? RetentionPolicy.logStart(
                         wholeLog(objects, end),
                         log().cleanup().retention(),
-                        Math.min(log().highWatermark(), heldFrom),
+                        Math.min(log().highWatermark(), gate.heldFrom(Deletion.BY_SIZE)),
                         OptionalLong.empty())
                 : 0;
     }

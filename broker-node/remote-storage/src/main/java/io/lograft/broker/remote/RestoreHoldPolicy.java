@@ -1,5 +1,6 @@
 package io.lograft.broker.remote;
 
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.format.HeldObjects;
@@ -73,7 +74,7 @@ final class RestoreHoldPolicy {
     /** Returns what the manifest still has to hold. While deletions are paused, only a newer point releases records. */
     HeldObjects stillHeld(RemoteManifestBuilder manifest, RemoteLogEvent.Tick tick) {
         LogSnapshotForUpload log = tick.log();
-        boolean mayExpire = !log.cleanup().isPaused();
+        boolean mayExpire = log.cleanup().allows(Deletion.OBJECTS);
         if ((mayExpire && log.restoreHoldMs() == 0) || manifest.held().isEmpty()) {
             return HeldObjects.NONE;
         }

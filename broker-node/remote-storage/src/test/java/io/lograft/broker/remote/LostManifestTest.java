@@ -141,7 +141,7 @@ final class LostManifestTest {
     }
 
     private static TieredBroker withoutWholeSweeps(MemoryStore store) {
-        return new TieredBroker(store, store, new RemoteLogLimits(1024, 3, 5_000, 86_400_000), UploadTest.TIERED);
+        return new TieredBroker(store, store, new RemoteLogLimits(1024, 3, 5_000, 86_400_000, 4), UploadTest.TIERED);
     }
 
     @Test

@@ -39,7 +39,7 @@ public record OldTieredHistory(TieredBroker broker) {
 
     public static TieredBroker emptyBroker() {
         MemoryStore store = new MemoryStore();
-        RemoteLogLimits limits = new RemoteLogLimits(1024, PAGE_ENTRIES, 5_000, 60_000);
+        RemoteLogLimits limits = new RemoteLogLimits(1024, PAGE_ENTRIES, 5_000, 60_000, 4);
         return new TieredBroker(store, store, limits, "remote.storage.enable=true", "local.retention.bytes=1");
     }
 

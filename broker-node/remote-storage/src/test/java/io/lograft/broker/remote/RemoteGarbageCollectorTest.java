@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** What a leader deletes by itself, and what it leaves to a sweep. */
 final class RemoteGarbageCollectorTest {
     private static final long DELAY_MS = 5_000;
-    private static final RemoteLogLimits LIMITS = new RemoteLogLimits(1024, 3, DELAY_MS, 86_400_000);
+    private static final RemoteLogLimits LIMITS = new RemoteLogLimits(1024, 3, DELAY_MS, 86_400_000, 4);
 
     private final RemoteObjectKeys keys = new RemoteObjectKeys("cluster/topic/0/", 0);
     private final RemoteSweepSchedule sweeps = new RemoteSweepSchedule(keys, LIMITS, 3_600_000, 0);

@@ -36,11 +36,7 @@ final class RemoteLogStateMachineTest {
 
     private void elect(int epoch) {
         leader = new RemoteLogStateMachine(
-                pointer,
-                new RemoteObjectKeys("p/", epoch),
-                RemoteLogLimits.withObjectBytes(100),
-                new Random(1)::nextLong,
-                0);
+                pointer, new RemoteObjectKeys("p/", epoch), RemoteLogLimits.of(100, 4), new Random(1)::nextLong, 0);
     }
 
     private void answer(RemoteLogEvent event) {
@@ -69,7 +65,7 @@ final class RemoteLogStateMachineTest {
                 0,
                 RestorePointNeeds.ALL.withoutUnread());
         List<RemoteLogEffect> effects = new ArrayList<>();
-        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false, true), 0, effects);
+        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false, true, true), 0, effects);
         return effects;
     }
 
@@ -94,7 +90,7 @@ final class RemoteLogStateMachineTest {
                     0,
                     RestorePointNeeds.ALL.withoutUnread());
             List<RemoteLogEffect> effects = new ArrayList<>();
-            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false, true), 0, effects);
+            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false, true, true), 0, effects);
 
             assertThat(leader.expiredBelow()).hasValue(LOG_END);
             assertThat(effects.getFirst())

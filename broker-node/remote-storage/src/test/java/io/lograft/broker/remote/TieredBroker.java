@@ -15,6 +15,7 @@ import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -244,7 +245,7 @@ public final class TieredBroker implements Clock {
     }
 
     private static RemoteLogLimits smallLimits(int objectBytes) {
-        return new RemoteLogLimits(objectBytes, 3, 5_000, 60_000);
+        return new RemoteLogLimits(objectBytes, 3, 5_000, 60_000, 4);
     }
 
     private void hasWork(boolean has) {
@@ -480,7 +481,7 @@ public final class TieredBroker implements Clock {
                             rules.tombstoneMs(),
                             false,
                             hold));
-            CleanupConfig policy = image.areDeletionsPaused() ? held.paused() : held;
+            CleanupConfig policy = image.areDeletionsPaused() ? held.heldBy(DeletionHold.Reason.PAUSE) : held;
             DesiredReplicaState spec = new DesiredReplicaState(
                     ORDERS,
                     new TopicPartition("orders", 0),

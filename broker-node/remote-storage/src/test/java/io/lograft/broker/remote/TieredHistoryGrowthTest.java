@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a leader's recurring tasks cost with a history in remote storage, and with ten times that history. */
 final class TieredHistoryGrowthTest {
-    private static final RemoteLogLimits USUAL = RemoteLogLimits.withObjectBytes(1024);
+    private static final RemoteLogLimits USUAL = RemoteLogLimits.of(1024, 4);
     private static final RemoteObjectKeys OLD_KEYS =
             new RemoteObjectKeys(RemoteObjectKeys.ofPartition("cluster", ORDERS), 0);
 
@@ -152,7 +152,7 @@ final class TieredHistoryGrowthTest {
 
     @Test
     void recordsBehindPagesOfPagesAreFoundByOffsetAndByTime() {
-        OldPartition partition = new OldPartition(200, new RemoteLogLimits(1024, 3, 5_000, 60_000));
+        OldPartition partition = new OldPartition(200, new RemoteLogLimits(1024, 3, 5_000, 60_000, 4));
         TieredBroker broker = partition.broker;
 
         assertThat(broker.downloads()
@@ -170,7 +170,7 @@ final class TieredHistoryGrowthTest {
     @Tag("slow")
     void aWholeSweepTakesTheSameRequestsForEachListing() {
         for (int objectCount : List.of(3_000, 30_000)) {
-            OldPartition partition = new OldPartition(objectCount, new RemoteLogLimits(1024, 32, 5_000, 200_000));
+            OldPartition partition = new OldPartition(objectCount, new RemoteLogLimits(1024, 32, 5_000, 200_000, 4));
             String leftover = partition.leaveBehind(RemoteObjectKeys.OBJECT, objectCount * 3L / 4);
             partition.broker.pass(210_000);
 
@@ -199,7 +199,7 @@ final class TieredHistoryGrowthTest {
 
     @Test
     void uploadsContinueWhileAListingHangsAndItsKeysAreJudgedWhenItArrives() {
-        OldPartition partition = new OldPartition(20, new RemoteLogLimits(1024, 3, 5_000, 60_000));
+        OldPartition partition = new OldPartition(20, new RemoteLogLimits(1024, 3, 5_000, 60_000, 4));
         TieredBroker broker = partition.broker;
         broker.pass(10_000);
         broker.isStalling = true;

@@ -17,6 +17,7 @@ import io.lograft.record.Compression;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Uploads, retention and deletions of a tiered partition, with a store and a quorum that fail. */
@@ -45,6 +46,41 @@ final class UploadTest {
         assertThat(broker.manifest().entries())
                 .anyMatch(RemoteObject::isPage)
                 .hasSizeLessThan(broker.objects().size());
+        assertThat(broker.readFrom(0)).isEqualTo(range(0, 300));
+        broker.assertSwept();
+    }
+
+    @Test
+    void aBacklogIsUploadedWithOneManifestForManyObjectsAndNoFooterIsRead() {
+        broker.store.refuses = call -> true;
+        broker.write(300);
+        broker.store.refuses = call -> false;
+        broker.store.calls.clear();
+
+        broker.pass(30_000);
+
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(300);
+        long objectCount = broker.objects().size();
+        assertThat(broker.store.calls.stream()
+                        .filter(call -> call.startsWith("put") && call.endsWith(".manifest"))
+                        .count())
+                .isLessThan(objectCount / 4);
+        assertThat(broker.store.calls.stream()
+                        .filter(call -> call.startsWith("get") && call.contains(".log"))
+                        .count())
+                .isLessThan(objectCount / 4);
+        assertThat(broker.readFrom(0)).isEqualTo(range(0, 300));
+    }
+
+    @Test
+    void noManifestNamesAnObjectThatWasBegunButNotStored() {
+        Random random = new Random(3);
+        broker.store.refuses = call -> call.startsWith("put") && call.endsWith(".log") && random.nextInt(5) == 0;
+        broker.write(300);
+
+        broker.pass(200_000);
+
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(300);
         assertThat(broker.readFrom(0)).isEqualTo(range(0, 300));
         broker.assertSwept();
     }

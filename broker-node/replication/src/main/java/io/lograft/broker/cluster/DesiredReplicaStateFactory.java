@@ -3,6 +3,7 @@ package io.lograft.broker.cluster;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.replica.CommitModes;
 import io.lograft.broker.replica.ElectionState;
@@ -13,6 +14,7 @@ import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.SettingLayers;
@@ -93,7 +95,11 @@ final class DesiredReplicaStateFactory {
                 defaults);
         // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
         if (image.areDeletionsPaused() && !topic.internal()) {
-            log = log.withCleanup(log.cleanup().paused());
+            log = log.withCleanup(log.cleanup().heldBy(DeletionHold.Reason.PAUSE));
+        }
+        RemoteLogRecord uploaded = image.remote().log(new PartitionId(topic.id(), partition.partition()));
+        if (log.cleanup().compacts() && uploaded.extent().isTier()) {
+            log = log.withCleanup(log.cleanup().heldBy(DeletionHold.Reason.TIER));
         }
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
@@ -106,10 +112,7 @@ final class DesiredReplicaStateFactory {
                 configuration,
                 joining(partition),
                 topic.internal(),
-                RemoteLogConfigAndRange.of(
-                        defaults.tier().with(settings).under(log.cleanup()),
-                        image.remote().log(new PartitionId(topic.id(), partition.partition())),
-                        restoreHold),
+                RemoteLogConfigAndRange.of(defaults.tier().with(settings).under(log.cleanup()), uploaded, restoreHold),
                 topic.growth().gapsOf(partition.partition()));
     }
 
@@ -147,7 +150,7 @@ final class DesiredReplicaStateFactory {
         return image.mirrors()
                 .link(partition.topic())
                 .filter(link -> image.supports(Feature.MIRROR_HOLDS))
-                .map(link -> new DeletionHold(
+                .map(link -> new MirrorHoldConfig(
                         link.hold(partition.partition()).neededFromOffset(),
                         defaults.log().cleanup().hold().delayMs()))
                 .map(hold -> log.withCleanup(log.cleanup().with(hold)))

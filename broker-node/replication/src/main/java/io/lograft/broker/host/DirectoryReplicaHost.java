@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +124,9 @@ public final class DirectoryReplicaHost {
 
     // Owned by the storage thread.
     private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
+    /** The logs that this process has closed without a flush, and may open again. */
+    private final Set<TopicPartition> abandoned = new HashSet<>();
+
     private final List<Runnable> awaitingRoom = new ArrayList<>();
     /** Replicas that have stopped for a move, until their logs are closed. */
     private final List<ReplicaRuntime> releasing = new ArrayList<>();
@@ -272,7 +276,10 @@ public final class DirectoryReplicaHost {
         if (!found.get().topic().orElse(topic).equals(topic)) {
             throw new OtherTopicException();
         }
-        PartitionLog log = directory.openPartition(name, spec.log(), clock.wallMs());
+        PartitionLog log = abandoned.contains(name)
+                ? directory.openAbandoned(name, spec.log(), clock.wallMs())
+                : directory.openPartition(name, spec.log(), clock.wallMs());
+        abandoned.remove(name);
         logWarnings();
         return Optional.of(log);
     }
@@ -323,7 +330,12 @@ public final class DirectoryReplicaHost {
     }
 
     private CompletableFuture<Void> discard(ReplicaRuntime runtime) {
-        return unregisterAndStop(runtime).thenRunAsync(runtime.log()::abandon, storage);
+        return unregisterAndStop(runtime).thenRunAsync(() -> abandon(runtime), storage);
+    }
+
+    private void abandon(ReplicaRuntime stopped) {
+        abandoned.add(stopped.topicPartition());
+        stopped.log().abandon();
     }
 
     private CompletableFuture<Void> unregisterAndStop(ReplicaRuntime runtime) {
@@ -353,6 +365,7 @@ public final class DirectoryReplicaHost {
     }
 
     private void abandonIdleLog(TopicPartition name) {
+        abandoned.remove(name);
         Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
     }
 
@@ -379,6 +392,9 @@ public final class DirectoryReplicaHost {
         deleteNow(to, topic);
         if (directory.find(from).isPresent()) {
             directory.renamePartition(from, to);
+            if (abandoned.remove(from)) {
+                abandoned.add(to);
+            }
             LOG.info("{} is called {} now", from, to);
         }
     }
@@ -491,7 +507,7 @@ public final class DirectoryReplicaHost {
             return point;
         } catch (IOException failed) {
             hasUnflushedLog = true;
-            stopped.log().abandon();
+            abandon(stopped);
             dependencies.failures().report(stopped.id(), stopped.topicPartition(), failed);
             throw failed;
         }
@@ -512,7 +528,11 @@ public final class DirectoryReplicaHost {
                     }
                 }
             } catch (IOException failed) {
-                dependencies.failures().failed("copies of replicas", failed);
+                if (DiskFault.of(failed) == DiskFault.SHORTAGE) {
+                    LOG.warn("{} keeps unused copies of replicas for now: {}", directory, DiskFault.describe(failed));
+                } else {
+                    dependencies.failures().failed("copies of replicas", failed);
+                }
             }
         });
     }

@@ -261,8 +261,13 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             }
 
             @Override
+            public void interrupted(PartitionId id, TopicPartition name, IOException shortage) {
+                loop.execute(() -> on(name, new ReplicaLifecycleEvent.Interrupted(id, DiskFault.describe(shortage))));
+            }
+
+            @Override
             public void readFailed(PartitionId id, TopicPartition name, IOException failure) {
-                if (!repairs.readFailed(directory, id, failure)) {
+                if (DiskFault.of(failure) != DiskFault.SHORTAGE && !repairs.readFailed(directory, id, failure)) {
                     report(id, name, failure);
                 }
             }
@@ -364,7 +369,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             case ReplicaLifecycleEffect.Choose choose -> chooser.choose(name, choose.id());
             case ReplicaLifecycleEffect.RetryLater retry ->
                 loop.schedule(RETRY_MS, () -> on(name, new ReplicaLifecycleEvent.RetryDue()));
-            case ReplicaLifecycleEffect.RegisterAgain again -> controller.registerAgain(name + " is damaged here");
+            case ReplicaLifecycleEffect.RegisterAgain again -> controller.registerAgain(name + " has stopped here");
             case ReplicaLifecycleEffect.Report report -> {
                 switch (report.level()) {
                     case ERROR -> LOG.error("{}: {}", name, report.text());
@@ -462,6 +467,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     private void openFailed(TopicPartition name, ReplicaLocation location, IOException failed) {
         BlockedReason blockedReason = switch (failed) {
+            case IOException any when DiskFault.of(any) == DiskFault.SHORTAGE -> BlockedReason.SHORTAGE;
             case DiskFullException full -> BlockedReason.NO_ROOM;
             case DirectoryReplicaHost.OtherTopicException other -> BlockedReason.FILES_OF_ANOTHER_TOPIC;
             default ->
@@ -482,8 +488,8 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
      * offline under the new name.
      */
     private void renameFailed(TopicPartition name, ReplicaLifecycleEffect.Rename rename, IOException failed) {
-        boolean isOfDirectory =
-                !(failed instanceof DiskFullException || ReplicaDependencies.StorageFailures.isOfOneReplica(failed));
+        boolean isOfDirectory = DiskFault.of(failed) == DiskFault.DIRECTORY
+                && !ReplicaDependencies.StorageFailures.isOfOneReplica(failed);
         if (isOfDirectory && failDirectory(name, rename.location(), failed)) {
             runSteps(renames.renamed(name, rename));
             return;
@@ -504,7 +510,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     /** Handles a failed deletion. It is not retried in a failed directory, where the next startup finds the files. */
     private void deleteFailed(TopicPartition name, ReplicaLocation location, IOException failed) {
-        if (DiskFault.of(failed) == DiskFault.FILE) {
+        if (DiskFault.of(failed) == DiskFault.FILE || DiskFault.of(failed) == DiskFault.SHORTAGE) {
             on(name, new ReplicaLifecycleEvent.DeleteFailed(location.directory(), DiskFault.describe(failed)));
             return;
         }

@@ -16,8 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -31,6 +33,10 @@ public final class LogDirectoryRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectoryRegistry.class);
     /** How long an exiting broker waits for the failure marker to be written, since the disk may hang. */
     private static final long MARK_MS_MAX = 2_000;
+
+    private static final long SHORTAGE_RETRY_MS = 1_000;
+
+    private record PendingWrite(DirectoryWrite write, CompletableFuture<Void> done) {}
 
     /** A directory with its replicas. */
     public record Host(LockedLogDirectory storage, DirectoryReplicaHost replicas, DiskSpaceBudget diskBudget) {
@@ -51,6 +57,9 @@ public final class LogDirectoryRegistry {
     private final Map<DirectoryId, Host> hosts = new LinkedHashMap<>();
     private final Map<DirectoryId, Runnable> checkpoints = new LinkedHashMap<>();
 
+    /** The writes of {@link #onEach}, in their order. Each queue is used by its directory's storage thread. */
+    private final Map<DirectoryId, Queue<PendingWrite>> pending = new LinkedHashMap<>();
+
     /** Creates an empty registry. */
     public LogDirectoryRegistry(EventLoop loop, LockedLogDirectories storages, Consumer<Throwable> fatal) {
         this.loop = loop;
@@ -61,6 +70,7 @@ public final class LogDirectoryRegistry {
     /** Adds a directory. Must be called before any other method. */
     public void add(Host host) {
         hosts.put(host.id(), host);
+        pending.put(host.id(), new ConcurrentLinkedQueue<>());
         checkpoints.put(host.id(), new NonOverlappingTask(() -> host.replicas().checkpoint()));
     }
 
@@ -119,17 +129,51 @@ public final class LogDirectoryRegistry {
         return LostReplicaFinder.find(image, self, directories, storages.isComplete());
     }
 
-    /** Records a registration in each usable directory; one that cannot be written to fails. */
+    /**
+     * Records a registration in each usable directory; one that cannot be written to fails. A shortage only delays the write, so a
+     * broker that has registered again stays fenced until it can open files.
+     */
     public CompletableFuture<Void> onEach(DirectoryWrite recording) {
-        return forEachUsable(host -> host.replicas()
+        return forEachUsable(host -> {
+            PendingWrite write = new PendingWrite(recording, new CompletableFuture<>());
+            pending.get(host.id()).add(write);
+            writeInTurn(host, write);
+            return write.done();
+        });
+    }
+
+    private void writeInTurn(Host host, PendingWrite write) {
+        host.replicas()
                 .write(() -> {
-                    try {
-                        recording.run(host.storage());
-                    } catch (IOException failed) {
-                        fail(host.id(), "the registration", failed);
+                    if (write.equals(pending.get(host.id()).peek()) && tryWrite(host, write.write())) {
+                        end(host, write);
+                    } else {
+                        loop.execute(() -> loop.schedule(SHORTAGE_RETRY_MS, () -> writeInTurn(host, write)));
                     }
                 })
-                .exceptionally(closedMeanwhile -> null));
+                .exceptionally(closedMeanwhile -> {
+                    end(host, write);
+                    return null;
+                });
+    }
+
+    private void end(Host host, PendingWrite write) {
+        pending.get(host.id()).remove(write);
+        write.done().complete(null);
+    }
+
+    /** Returns false if the write has to be repeated. */
+    private boolean tryWrite(Host host, DirectoryWrite write) {
+        try {
+            write.run(host.storage());
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) == DiskFault.SHORTAGE) {
+                LOG.warn("the registration waits: {}", DiskFault.describe(failed));
+                return false;
+            }
+            fail(host.id(), "the registration", failed);
+        }
+        return true;
     }
 
     CompletableFuture<Void> forEachUsable(Function<Host, CompletableFuture<?>> work) {
@@ -141,8 +185,16 @@ public final class LogDirectoryRegistry {
         usable().forEach(host -> checkpoints.get(host.id()).run());
     }
 
-    /** Takes a directory offline until the broker restarts. */
+    /**
+     * Takes a directory offline until the broker restarts. A shortage comes here only from work that cannot wait, such as the
+     * start. It ends the process instead, and leaves no mark on the directory.
+     */
     void fail(DirectoryId id, String what, IOException cause) {
+        if (DiskFault.of(cause) == DiskFault.SHORTAGE) {
+            fatal.accept(
+                    new LastDirectoryFailedException(hosts.get(id).storage().toString(), cause));
+            return;
+        }
         if (cause instanceof DirectoryReplicaHost.ClosedException || !storages.fail(id)) {
             return;
         }

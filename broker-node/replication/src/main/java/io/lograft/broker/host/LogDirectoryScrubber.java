@@ -152,7 +152,7 @@ public final class LogDirectoryScrubber {
             return run.sizeBytes();
         } catch (IOException failed) {
             // A file that was closed meanwhile, or a lack of descriptors, is tried again.
-            if (!(failed instanceof ClosedChannelException || DiskFault.isLackOfDescriptors(failed))) {
+            if (!(failed instanceof ClosedChannelException || DiskFault.of(failed) == DiskFault.SHORTAGE)) {
                 LOG.error("{}: the scrub cannot verify this replica: {}", replica.name(), DiskFault.describe(failed));
                 replica.readFailed(failed);
                 core.skip();

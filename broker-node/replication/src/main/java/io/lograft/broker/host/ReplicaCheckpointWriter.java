@@ -127,7 +127,7 @@ final class ReplicaCheckpointWriter {
             isCheckpointWaiting = false;
             done.complete(null);
         } catch (IOException failed) {
-            if (!(failed instanceof DiskFullException || DiskFault.isLackOfDescriptors(failed))) {
+            if (!(failed instanceof DiskFullException || DiskFault.of(failed) == DiskFault.SHORTAGE)) {
                 dependencies.failures().failed("checkpoints", failed);
             } else if (!isCheckpointWaiting) {
                 // Stale checkpoints only make the next recovery longer.

@@ -73,7 +73,12 @@ final class UnclaimedLogTracker {
                     }
                 }
             } catch (IOException failed) {
-                dependencies.failures().failed("copies of replicas", failed);
+                if (DiskFault.of(failed) == DiskFault.SHORTAGE) {
+                    LOG.warn(
+                            "{} keeps unclaimed copies of replicas for now: {}", directory, DiskFault.describe(failed));
+                } else {
+                    dependencies.failures().failed("copies of replicas", failed);
+                }
             }
         });
     }

@@ -7,6 +7,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.ConnectionLimitSettings;
 import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -25,21 +26,23 @@ import java.util.function.Supplier;
 public final class DynamicConfigService {
     private final MetadataCommandSubmitter controller;
     private final SettingLimitChecker.OnExcess onExcess;
-    private final Function<MetadataCommand.AlterSettings, Optional<String>> faultWithFile;
+    private final Function<MetadataCommand.AlterSettings, Optional<MetadataCommandReply>> refusalWithFile;
 
     /** Creates the service of a broker whose file has only defaults. */
     public DynamicConfigService(MetadataCommandSubmitter controller) {
         this.controller = controller;
         this.onExcess = SettingLimitChecker.OnExcess.REFUSE;
-        this.faultWithFile = change -> Optional.empty();
+        this.refusalWithFile = change -> Optional.empty();
     }
 
     public DynamicConfigService(
             MetadataCommandSubmitter controller, EffectiveSettingResolver broker, Supplier<ClusterImage> image) {
         this.controller = controller;
         this.onExcess = SettingLimitChecker.OnExcess.of(broker);
-        this.faultWithFile =
-                change -> ConnectionLimitSettings.lockOutWithFile(image.get(), change, broker::startedWith);
+        this.refusalWithFile =
+                change -> ConnectionLimitSettings.lockOutWithFile(image.get(), change, broker::startedWith)
+                        .flatMap(DynamicConfigService::invalid)
+                        .or(() -> new TopicSettingConflictFinder(broker::startedWith).refusal(image.get(), change));
     }
 
     /** Changes settings. Those that are removed or set to an empty value return to their defaults. */
@@ -62,9 +65,8 @@ public final class DynamicConfigService {
                     change.removed().removeIf(DynamicSettings::isAnnounced);
                     var command =
                             new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly);
-                    return faultWithFile
+                    return refusalWithFile
                             .apply(command)
-                            .flatMap(DynamicConfigService::invalid)
                             .map(CompletableFuture::completedFuture)
                             .orElseGet(() -> controller.submit(command));
                 });

@@ -62,7 +62,7 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
     }
 
     public List<Layered> topicLayers(ClusterImage image, TopicImage topic) {
-        return topicLayers(image, topic.configs(), topic.ownSettings(), topic.internal());
+        return topicLayers(image, topic.configs(), topic.ownSettings(), SettingLayers.isOfBrokers(topic));
     }
 
     /** Returns the settings that a new topic would have with these overrides. */

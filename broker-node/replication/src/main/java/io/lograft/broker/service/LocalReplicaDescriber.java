@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -34,6 +35,9 @@ public final class LocalReplicaDescriber {
     /** The end offset and size of a partition's data in remote storage, and the start offset of its local log. */
     public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
 
+    /** A {@link DeletionHold} as clients see it. */
+    public record Hold(String reason, long fromOffset, long untilMs, String description) {}
+
     /** Where a producer stands in a replica; see {@link PartitionProducerStatus} for the fields. */
     public record KnownProducer(
             long id, short epoch, int lastSequence, long timestampMs, int markerNumber, long openOffset) {}
@@ -61,6 +65,16 @@ public final class LocalReplicaDescriber {
     /** Describes the partition, or returns empty if this broker does not lead it. */
     public Optional<Leader> leader(PartitionId id) {
         return partitions.find(id).flatMap(LocalReplicaDescriber::asLeader);
+    }
+
+    /** Returns what delays the deletions of a partition that this broker leads. */
+    public List<Hold> deletionHolds(PartitionId id) {
+        return partitions
+                .find(id)
+                .map(partition -> partition.storage().deletionHolds().stream()
+                        .map(hold -> new Hold(hold.reason().name(), hold.fromOffset(), hold.untilMs(), hold.describe()))
+                        .toList())
+                .orElse(List.of());
     }
 
     /** Returns the uploaded range, or empty if there is no local replica or no manifest. */

@@ -249,9 +249,14 @@ public final class ProduceBatchDispatcher {
 
     /** Refuses a batch for which its front has no room, in its place among the others. */
     public void refuseAsBusy(PartitionId partition, String why, Reply reply) {
+        refuseUnread(partition, ErrorCode.BUSY, why, reply);
+    }
+
+    /** Refuses a batch that its producer is to send again, in its place among the others. */
+    public void refuseUnread(PartitionId partition, ErrorCode code, String why, Reply reply) {
         retryDetector.refusedUnread(partition);
-        partitions.find(partition).ifPresent(found -> found.countRefusal(ErrorCode.BUSY));
-        refuse(reply, ErrorCode.BUSY, why);
+        partitions.find(partition).ifPresent(found -> found.countRefusal(code));
+        refuse(reply, code, why);
     }
 
     /** Checks the records of a batch, and hands it to its partition. False if it must wait for the registry first. */

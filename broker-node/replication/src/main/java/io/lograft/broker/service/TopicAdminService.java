@@ -3,10 +3,12 @@ package io.lograft.broker.service;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
@@ -15,6 +17,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.security.SecureRandom;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +52,7 @@ public final class TopicAdminService {
     private final Map<String, String> newTopicSettings;
     private final SettingLimitChecker.OnExcess onExcess;
     private final TopicPolicyGuard policies;
+    private final TopicSettingConflictFinder conflicts;
     private final SecureRandom random = new SecureRandom();
 
     /** Creates the service. {@code defaults} supplies the values that a request omits. */
@@ -60,7 +64,8 @@ public final class TopicAdminService {
                 image,
                 Map.of(),
                 SettingLimitChecker.OnExcess.REFUSE,
-                TopicPolicyGuard.unconfigured());
+                TopicPolicyGuard.unconfigured(),
+                TopicSettingConflictFinder.UNCONFIGURED);
     }
 
     /**
@@ -73,7 +78,9 @@ public final class TopicAdminService {
             Supplier<ClusterImage> image,
             Map<String, String> newTopicSettings,
             SettingLimitChecker.OnExcess onExcess,
-            TopicPolicyGuard policies) {
+            TopicPolicyGuard policies,
+            TopicSettingConflictFinder conflicts) {
+        this.conflicts = conflicts;
         this.policies = policies;
         this.onExcess = onExcess;
         this.newTopicSettings = newTopicSettings;
@@ -85,7 +92,7 @@ public final class TopicAdminService {
     /** Returns a copy that adds its changes to the batch. Their replies complete after the batch has ended. */
     public TopicAdminService in(TopicCommandBatch batch) {
         return new TopicAdminService(
-                controller.redirectedTo(batch), defaults, image, newTopicSettings, onExcess, policies);
+                controller.redirectedTo(batch), defaults, image, newTopicSettings, onExcess, policies, conflicts);
     }
 
     /** Returns the defaults that a new topic gets now. */
@@ -110,6 +117,20 @@ public final class TopicAdminService {
                 settings,
                 List.of(),
                 () -> topic(name, partitionCount, replicationFactor, settings, validateOnly));
+    }
+
+    /**
+     * Creates a topic that a client has merely asked for. If a deleted topic of this name can be restored, the new one gets as many
+     * partitions. Then a key keeps its partition through the restore, even at a producer that does not refresh its metadata.
+     */
+    public CompletableFuture<MetadataCommandReply> createAutomatically(String name) {
+        int partitionCount = image.get().remote().deletedTopics().values().stream()
+                .filter(deleted ->
+                        !deleted.isPurging() && deleted.topic().name().equals(name))
+                .max(Comparator.comparingLong(DeletedTopicRecord::deletedMs))
+                .map(DeletedTopicRecord::partitionCount)
+                .orElse(0);
+        return create(name, partitionCount, 0, Map.of(), false);
     }
 
     /** Creates a topic with an explicit replica list for each partition, preferred leader first. */
@@ -227,6 +248,7 @@ public final class TopicAdminService {
                 ? MirrorCommandHandler.checkKeepsPolicy(image.get(), change)
                 : Optional.empty();
         return refusal.or(() -> policies.refusal(image.get(), command))
+                .or(() -> conflicts.refusal(image.get(), command))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> controller.submit(command));
     }

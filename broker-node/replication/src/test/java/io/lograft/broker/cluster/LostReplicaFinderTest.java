@@ -13,11 +13,11 @@ import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -271,7 +271,7 @@ class LostReplicaFinderTest {
 
     @Test
     void filesWithoutATopicIdMayBelongToTheTopicThatARestoreHasRenamed() {
-        String newName = TopicNameExchange.nameOfReplaced("orders", new TopicId(8, 8), 1);
+        String newName = ReplacedNames.of("orders", new TopicId(8, 8), 1);
         MetadataRecord.TopicRecord renamed =
                 new MetadataRecord.TopicRecord(TOPIC, newName, 1, FlushMode.COMMIT, new TreeMap<>(), false);
         ClusterImage exchanged = image.apply(

@@ -2,6 +2,7 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -111,7 +112,7 @@ class ReplicaMetadataApplierTest {
         }
 
         assertThat(configured)
-                .map(spec -> spec.name().topic() + " " + spec.log().cleanup().isPaused() + " "
+                .map(spec -> spec.name().topic() + " " + !spec.log().cleanup().allows(Deletion.BY_SIZE) + " "
                         + spec.remote().config().mode())
                 .containsExactly("orders true KEEP", "orders false DISCARD");
     }

@@ -126,6 +126,17 @@ final class DiskTroubleTest {
     }
 
     @Test
+    void aLogThatFindsNoFileDescriptorIsCreatedLater() {
+        disk.lackDescriptors(true);
+        broker.configure(spec(1, FlushMode.COMMIT));
+        broker.pass(12_000);
+
+        disk.lackDescriptors(false);
+        broker.pass(6_000);
+        assertThat(produce(1)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+    }
+
+    @Test
     void aFlushModeThatCannotBeRecordedStaysAsItWas() {
         leaveRoom(0);
         broker.configure(spec(0, FlushMode.OS));

@@ -124,7 +124,7 @@ final class HostedReplicasTest {
         broker.configure(spec("orders", 1, 5, false));
         assertThat(broker.requests).as("it may still follow").isEmpty();
         broker.releaseThreads();
-        assertThat(broker.requests).containsExactly("orders-0 is damaged here");
+        assertThat(broker.requests).containsExactly("orders-0 has stopped here");
         broker.configure(spec("orders", 1, 9, true));
         assertThat(broker.running(OLD)).isSameAs(damaged);
 
@@ -142,7 +142,7 @@ final class HostedReplicasTest {
         damage(true);
         broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveEnded());
         broker.pass(0);
-        assertThat(broker.requests).containsExactly("orders-0 is damaged here");
+        assertThat(broker.requests).containsExactly("orders-0 has stopped here");
     }
 
     @Test

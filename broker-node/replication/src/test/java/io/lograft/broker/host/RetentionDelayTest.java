@@ -6,6 +6,7 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.replica.RequiredAcks;
@@ -29,7 +30,7 @@ final class RetentionDelayTest {
     private static final long ON_TIME_MS = 5_000;
     private static final CleanupConfig EXPIRING =
             new CleanupConfig(true, false, new RetentionConfig(1_000, -1), CompactionConfig.DEFAULTS);
-    private static final CleanupConfig HELD = EXPIRING.with(new DeletionHold(0, 10 * WAIT_MS));
+    private static final CleanupConfig HELD = EXPIRING.with(new MirrorHoldConfig(0, 10 * WAIT_MS));
 
     private final HostFixture broker = new HostFixture();
     private ReplicaRuntime partition;
@@ -79,6 +80,19 @@ final class RetentionDelayTest {
     }
 
     @Test
+    void aLeaderNamesItsHoldsWhileTheyLast() throws IOException {
+        writeTwoSegments(spec(HELD.heldBy(DeletionHold.Reason.PAUSE)));
+        broker.pass(ON_TIME_MS);
+        assertThat(partition.storage().deletionHolds())
+                .extracting(DeletionHold::reason)
+                .containsExactly(DeletionHold.Reason.PAUSE, DeletionHold.Reason.MIRROR);
+
+        broker.configure(spec(EXPIRING));
+        broker.pass(ON_TIME_MS);
+        assertThat(partition.storage().deletionHolds()).isEmpty();
+    }
+
+    @Test
     void theDelayLastsForAsLongAsTheClockIsNotTrusted() throws IOException {
         writeTwoSegments(spec(EXPIRING));
         broker.isClockSound = false;
@@ -93,7 +107,7 @@ final class RetentionDelayTest {
 
     @Test
     void pausedDeletionsAreNoDelayWhateverTheClockSays() throws IOException {
-        writeTwoSegments(spec(EXPIRING.paused()));
+        writeTwoSegments(spec(EXPIRING.heldBy(DeletionHold.Reason.PAUSE)));
         broker.isClockSound = false;
 
         assertKeptWithoutDelayUntilReleased();
@@ -105,7 +119,7 @@ final class RetentionDelayTest {
         broker.held.add("replica-read");
         assertThat(delayAfterWaiting().cause()).contains("has not ended");
 
-        broker.configure(spec(EXPIRING.paused()));
+        broker.configure(spec(EXPIRING.heldBy(DeletionHold.Reason.PAUSE)));
         assertThat(delayAfterWaiting().durationMs()).isLessThan(ON_TIME_MS);
     }
 

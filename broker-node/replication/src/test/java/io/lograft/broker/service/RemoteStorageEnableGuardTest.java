@@ -6,6 +6,7 @@ import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -68,7 +69,8 @@ final class RemoteStorageEnableGuardTest {
                 ClusterImage::empty,
                 Map.of(KEY, "true"),
                 SettingLimitChecker.OnExcess.REFUSE,
-                TopicPolicyGuard.unconfigured());
+                TopicPolicyGuard.unconfigured(),
+                TopicSettingConflictFinder.UNCONFIGURED);
 
         assertThat(changes.stored(Map.of())).containsEntry(KEY, "true");
         assertThat(changes.stored(Map.of(KEY, ""))).containsEntry(KEY, "true");

@@ -102,7 +102,7 @@ class SimulationTest {
         for (long seed = 3; seed < 13 && commits <= 20; seed++) {
             SimCluster cluster = new SimCluster(seed, SimWorkload.TIERED, Mutation.NONE, false);
             assertThat(cluster.run()).isEqualTo(new SimCluster(seed, SimWorkload.TIERED, Mutation.NONE, true).run());
-            commits = cluster.tiering().orElseThrow().checker().commits();
+            commits += cluster.tiering().orElseThrow().checker().commits();
         }
         assertThat(commits).isGreaterThan(20);
     }

@@ -15,10 +15,10 @@ import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMigrationPolicy;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheConfig;
+import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.TopicDefaults;
@@ -280,7 +280,7 @@ final class BrokerConfigBuilder {
                         heap.plan().heapBytes(),
                         heap.account(MemoryBudgetCategory.PRODUCERS)))
                 .withCleanup(CleanupConfig.DEFAULTS.with(
-                        new DeletionHold(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY))))
+                        new MirrorHoldConfig(Long.MAX_VALUE, values.value(MirrorSettingTable.MIRROR_DELETION_DELAY))))
                 .with(topicDefaults);
         int cores = Runtime.getRuntime().availableProcessors();
         return new StorageConfig(

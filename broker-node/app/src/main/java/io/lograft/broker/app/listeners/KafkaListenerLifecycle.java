@@ -14,6 +14,7 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.kafka.KafkaHandlerTable;
 import io.lograft.broker.kafka.KafkaListener;
 import io.lograft.broker.kafka.KafkaRequestDispatcher;
+import io.lograft.broker.kafka.fetch.FetchMemoryLimiter;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
@@ -124,7 +125,13 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
         KafkaMetadataView cluster = new KafkaMetadataView(parts.state(), this::addressesOf);
         long fetchBytes = config.heap().plan().bytes(MemoryBudgetCategory.KAFKA_FETCHES);
         TopicAdminService topics = parts.topicChanges();
-        return new KafkaHandlerTable(cluster, parts.timedTopicCommands(), partitions.limits(), fetchBytes, metrics)
+        return new KafkaHandlerTable(
+                        cluster,
+                        parts.timedTopicCommands(),
+                        partitions.limits(),
+                        new FetchMemoryLimiter(
+                                fetchBytes, transport.admission().budgets().refusals()),
+                        metrics)
                 .addWrites(partitions.intakes(), partitions.replicas(), partitions.deletions())
                 .addReads(partitions.reader(), partitions.offsets(), readers)
                 .addCoordinators(

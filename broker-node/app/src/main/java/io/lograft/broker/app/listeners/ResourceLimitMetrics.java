@@ -10,6 +10,7 @@ import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.ConnectionAdmission;
+import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
@@ -40,6 +41,10 @@ public final class ResourceLimitMetrics {
         for (MemoryBudgetCategory use : heap.categories()) {
             metrics.register(Metric.HEAP_BUDGET_BYTES, use.label(), () -> heap.usedBytes(use));
             metrics.register(Metric.MEMORY_USED, use.label(), () -> heap.usedBytes(use));
+        }
+        for (MemoryBudgetCategory use :
+                List.of(MemoryBudgetCategory.KAFKA_REQUESTS, MemoryBudgetCategory.PRODUCE_APPENDED)) {
+            metrics.register(Metric.MEMORY_WAITS, use.label(), () -> heap.waitCount(use));
         }
         admission
                 .bufferUsage()

@@ -16,7 +16,6 @@ import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
-import io.lograft.broker.remote.runtime.RemoteUploadQueue;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
@@ -37,7 +36,9 @@ import java.util.stream.Stream;
  * their threads and metrics.
  */
 public final class RemoteStorageWiring implements AutoCloseable {
-    private static final int UPLOAD_THREADS = 8;
+    /** The threads for manifests, sweeps and deletions, beside one for each object that is being uploaded. */
+    private static final int OTHER_UPLOAD_THREADS = 4;
+
     private static final int DOWNLOAD_THREADS = 32;
 
     private static final double MS_PER_SECOND = 1000;
@@ -55,6 +56,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
     public RemoteStorageWiring(
             BrokerConfig config, BrokerReplicationStack member, ThreadSource threads, BrokerMetrics metrics) {
         BrokerSession session = member.session();
+        int uploadsMax = config.remote().uploadsMax();
         DirectoryStoreMountCheck mount = new DirectoryStoreMountCheck(
                 () -> keptManifests(session.image()),
                 () -> BackupObjectKeys.ofCluster(session.image().clusterId()),
@@ -63,7 +65,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 ObjectStoreFactory.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
         loop = threads.loop("remote", member.clocks());
         tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
-        AsyncObjectStore uploads = unguardedCallsOn(threads.workers("upload", UPLOAD_THREADS));
+        AsyncObjectStore uploads = unguardedCallsOn(threads.workers("upload", uploadsMax + OTHER_UPLOAD_THREADS));
         lease = new BucketLease(
                 session::registration,
                 session::image,
@@ -77,12 +79,12 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 member.registry(),
                 lease.guard(uploads),
                 loop,
-                threads.workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
+                threads.workers("upload-read", uploadsMax),
                 new SecureRandom()::nextLong);
         MemoryPlan memory = config.heap().plan();
         RemoteLogScheduler.Settings settings = new RemoteLogScheduler.Settings(
-                RemoteLogLimits.withObjectBytes(Math.toIntExact(
-                        memory.bytes(MemoryBudgetCategory.REMOTE_UPLOADS) / RemoteUploadQueue.RUNNING_MAX)),
+                RemoteLogLimits.of(
+                        Math.toIntExact(memory.bytes(MemoryBudgetCategory.REMOTE_UPLOADS) / uploadsMax), uploadsMax),
                 config.remote().uploadBytesPerSecond(),
                 config.remote().deleteDelay().toMillis(),
                 config.storage().log().producerExpiry().toMillis());

@@ -53,6 +53,7 @@ import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.AwaitMetadataRequest;
 import io.lograft.proto.v1.ControllerServiceGrpc;
@@ -127,7 +128,8 @@ public final class GrpcServiceFactory {
                     session::image,
                     config.remote().newTopicSettings(),
                     SettingLimitChecker.OnExcess.of(settings),
-                    policies());
+                    policies(),
+                    new TopicSettingConflictFinder(settings::startedWith));
         }
 
         public PartitionAdminService partitionChanges() {

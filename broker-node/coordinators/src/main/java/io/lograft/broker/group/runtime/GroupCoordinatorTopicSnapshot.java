@@ -4,7 +4,6 @@ import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -40,7 +39,7 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
         List<String> known = names;
         if (known == null) {
             known = image.topics().stream()
-                    .filter(topic -> !topic.internal() && !TopicNameExchange.isReplaced(topic))
+                    .filter(topic -> !topic.internal() && topic.isListedForPatterns())
                     .map(TopicImage::name)
                     .sorted()
                     .toList();

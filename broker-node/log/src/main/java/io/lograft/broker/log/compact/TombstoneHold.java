@@ -51,6 +51,11 @@ public final class TombstoneHold {
         return answeredAtMs >= horizonMs && appliedBelow >= heldBelow;
     }
 
+    /** Returns true if the last compaction had to keep tombstones that still wait. */
+    public boolean isHolding() {
+        return heldBelow > appliedBelow;
+    }
+
     /** Takes the end of a compaction, which has kept expired tombstones below this offset. */
     public void compacted(long keptBelow) {
         if (heldBelow == 0) {

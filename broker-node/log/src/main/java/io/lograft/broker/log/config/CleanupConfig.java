@@ -10,36 +10,51 @@ import java.util.Set;
  *
  * @param deletes true if old segments are deleted ({@code cleanup.policy} contains "delete")
  * @param compacts true if only the last record of each key is kept ({@code cleanup.policy} contains "compact")
- * @param isPaused true while neither may happen ({@code deletions.paused}). The policy still decides what clients may do
+ * @param gate what the metadata holds back, such as everything while deletions are paused. The policy still decides what
+ *     clients may do
  */
 public record CleanupConfig(
         boolean deletes,
         boolean compacts,
         RetentionConfig retention,
         CompactionConfig compaction,
-        DeletionHold hold,
-        boolean isPaused) {
+        MirrorHoldConfig hold,
+        DeletionGate gate) {
 
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =
             new CleanupConfig(true, false, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS);
 
-    /** Creates a policy that holds no record, and is not paused. */
+    /** Creates a policy that holds no record. */
     public CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
-        this(deletes, compacts, retention, compaction, DeletionHold.NONE, false);
+        this(deletes, compacts, retention, compaction, MirrorHoldConfig.NONE, DeletionGate.OPEN);
     }
 
-    public CleanupConfig with(DeletionHold other) {
-        return new CleanupConfig(deletes, compacts, retention, compaction, other, isPaused);
+    public CleanupConfig with(MirrorHoldConfig other) {
+        return new CleanupConfig(deletes, compacts, retention, compaction, other, gate);
     }
 
-    public CleanupConfig paused() {
-        return new CleanupConfig(deletes, compacts, retention, compaction, hold, true);
+    public CleanupConfig heldBy(DeletionHold.Reason reason) {
+        return new CleanupConfig(deletes, compacts, retention, compaction, hold, gate.with(reason));
+    }
+
+    public boolean allows(Deletion deletion) {
+        return gate.allows(deletion);
+    }
+
+    /**
+     * Returns the latest delete horizon that compaction may treat as passed. A group that a restore rewinds must see the
+     * tombstones after its offset again.
+     */
+    public long passedHorizonMs(long wallMs) {
+        RestoreHoldConfig restore = compaction.restoreHold();
+        DeletionGate now = restore.keepsUnread(wallMs) ? gate.with(DeletionHold.Reason.UNREAD) : gate;
+        return now.allows(Deletion.TOMBSTONES) ? wallMs - restore.holdMs() : Long.MIN_VALUE;
     }
 
     /** Returns true if retention deletes records now. */
     public boolean expiresRecords() {
-        return deletes && !isPaused;
+        return deletes && allows(Deletion.BY_AGE);
     }
 
     CleanupConfig withLayer(Map<String, String> layer) {
@@ -54,6 +69,6 @@ public record CleanupConfig(
                         RetentionSettingTable.RETENTION_BYTES.ofTopic(layer).orElse(retention.bytes())),
                 compaction.withLayer(layer),
                 hold,
-                isPaused);
+                gate);
     }
 }

@@ -1,19 +1,83 @@
 package io.lograft.broker.log.config;
 
-import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Set;
 
 /**
- * Delays retention and compaction for the records of a mirrored partition that groups read again after a failover.
+ * One reason for which a partition keeps records that it would otherwise delete.
  *
- * @param fromOffset the first such record; {@code Long.MAX_VALUE} if there is none
- * @param delayMs the longest delay ({@code mirror.deletion.delay.max.ms})
+ * @param fromOffset the first record that is kept
+ * @param untilMs when the hold ends at the latest, by the wall clock; 0 if only its reason can tell
  */
-public record DeletionHold(long fromOffset, long delayMs) {
-    /** Holds no record, and has the documented default delay. */
-    public static final DeletionHold NONE =
-            new DeletionHold(Long.MAX_VALUE, Duration.ofHours(1).toMillis());
+public record DeletionHold(Reason reason, long fromOffset, long untilMs) {
+    /** The table of all holds: which deletions each delays, what it is for, and what ends it. */
+    public enum Reason {
+        PAUSE("deletions are paused", "with \"lograft metadata resume-deletions\"", Deletion.values()),
+        /** Retention by size protects the disk, so it waits for no reader. */
+        UNREAD(
+                "its groups and queues have not read them since its restore",
+                "when they are read",
+                Deletion.BY_AGE,
+                Deletion.TOMBSTONES),
+        /** Compaction times this hold by the age of the segments, in {@code CompactionPolicy}. */
+        MIRROR(
+                "the groups of its mirror would read them after a failover",
+                "mirror.deletion.delay.max.ms after a record is due",
+                Deletion.BY_AGE,
+                Deletion.BY_SIZE),
+        QUEUE(
+                "its queues are writing dead letters for them",
+                "when that is done, or after an hour",
+                Deletion.BY_AGE,
+                Deletion.BY_SIZE),
+        UPLOAD(
+                "a restore point needs them in remote storage first",
+                "when they are uploaded",
+                Deletion.BY_AGE,
+                Deletion.BY_SIZE),
+        RESTORE_POINT(
+                "the newest restore point needs them in remote storage",
+                "with the next restore point",
+                Deletion.OBJECTS),
+        /** Compaction sees only the local records, so the value that a tombstone deletes would stay in the tier. */
+        TIER(
+                "it is compacted, but has records in remote storage that compaction cannot reach",
+                "when its cleanup.policy is delete again, or those records are deleted",
+                Deletion.TOMBSTONES),
+        REPLICAS(
+                "another replica has not compacted that far",
+                "when it has, or has been silent for delete.retention.ms",
+                Deletion.TOMBSTONES);
 
-    public boolean isActive() {
-        return fromOffset < Long.MAX_VALUE && delayMs > 0;
+        private final String purpose;
+        private final String end;
+
+        @SuppressWarnings("ImmutableEnumChecker") // The set is unmodifiable.
+        private final Set<Deletion> delayed;
+
+        Reason(String purpose, String end, Deletion... delayed) {
+            this.purpose = purpose;
+            this.end = end;
+            this.delayed = Set.of(delayed);
+        }
+
+        public boolean delays(Deletion deletion) {
+            return delayed.contains(deletion);
+        }
+    }
+
+    /** Returns what is kept, why, and how long, as the rest of a sentence about the partition. */
+    public String describe() {
+        String kept = switch (reason) {
+            case PAUSE -> "all records";
+            case TIER, REPLICAS -> "expired tombstones";
+            case RESTORE_POINT -> "deleted records from offset " + fromOffset;
+            case UNREAD, MIRROR, QUEUE, UPLOAD -> "the records from offset " + fromOffset;
+        };
+        String latest = untilMs == 0
+                ? ""
+                : ", and at the latest at " + Instant.ofEpochMilli(untilMs).truncatedTo(ChronoUnit.SECONDS);
+        return "keeps " + kept + ", because " + reason.purpose + "; that ends " + reason.end + latest;
     }
 }

@@ -31,12 +31,4 @@ public record RestoreHoldConfig(long holdMs, long unreadUntilMs) {
     public boolean keepsUnread(long wallMs) {
         return unreadUntilMs > 0 && wallMs < unreadUntilMs;
     }
-
-    /**
-     * Returns the latest delete horizon that compaction may treat as passed. A group that a restore rewinds must see
-     * the tombstones after its offset again.
-     */
-    public long passedHorizonMs(long wallMs) {
-        return keepsUnread(wallMs) ? Long.MIN_VALUE : wallMs - holdMs;
-    }
 }

@@ -58,7 +58,7 @@ public record TopicTieredStorageConfig(Mode mode, long localMs, long localBytes,
 
     /** Returns these settings as they apply under that policy: while it is paused, no objects are discarded. */
     public TopicTieredStorageConfig under(CleanupConfig cleanup) {
-        return mode == Mode.DISCARD && cleanup.isPaused()
+        return mode == Mode.DISCARD && !cleanup.allows(Deletion.OBJECTS)
                 ? new TopicTieredStorageConfig(Mode.KEEP, localMs, localBytes, uploadIntervalMs)
                 : this;
     }

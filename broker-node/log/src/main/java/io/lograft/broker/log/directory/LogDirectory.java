@@ -230,8 +230,18 @@ public final class LogDirectory implements AutoCloseable {
         return openLog(LogFolder.inUse(name), config, nowMs);
     }
 
+    /** Opens a log that this process has closed without a flush, as after a crash. */
+    public PartitionLog openAbandoned(TopicPartition name, LogConfig config, long nowMs) throws IOException {
+        return openLog(LogFolder.inUse(name), false, config, nowMs);
+    }
+
     /** Opens the log or the copy in this folder, like {@link #openPartition}. */
     public PartitionLog openLog(LogFolder folder, LogConfig config, long nowMs) throws IOException {
+        return openLog(folder, lastStop.isClean(), config, nowMs);
+    }
+
+    private PartitionLog openLog(LogFolder folder, boolean wasClosedCleanly, LogConfig config, long nowMs)
+            throws IOException {
         InventoryEntry log = inventory.refresh(folder);
         LogFolderFiles files = new LogFolderFiles(store, folder.name());
         if (log.topic().isPresent() && files.restoreMetadata(log.topic().get())) {
@@ -241,7 +251,7 @@ public final class LogDirectory implements AutoCloseable {
         if (files.readTopic().isEmpty()) {
             throw new CorruptLogException(folder.name(), 0, 0, "partition.metadata does not identify its topic");
         }
-        return recovery(log, lastStop.isClean()).open(folder.partition(), config, nowMs);
+        return recovery(log, wasClosedCleanly).open(folder.partition(), config, nowMs);
     }
 
     /** Gives an unclaimed log this free name, durably, and returns its entry for {@link #openReclaimed}. */

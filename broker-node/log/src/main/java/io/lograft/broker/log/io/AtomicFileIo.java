@@ -35,6 +35,9 @@ public final class AtomicFileIo {
         try {
             return read(store, path);
         } catch (DiskFault.UnreadableException damaged) {
+            if (DiskFault.of(damaged) == DiskFault.SHORTAGE) {
+                throw damaged;
+            }
             return new byte[0];
         }
     }

@@ -11,14 +11,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Classifies a failed file operation as a full disk, a failure of one file, or a failure of the whole log directory. A
- * directory fails only after a failed write or fsync, which leaves the state of all its files unknown, or after an
+ * Classifies a failed file operation as a full disk, a shortage in the process, a failure of one file, or a failure of the whole log
+ * directory. Nothing else in the broker reads the system's messages to decide that. A directory fails only after a failed write or fsync, which leaves the state of all its files unknown, or after an
  * error that would hit every file. Anything else, such as an overlong name or a wrong owner, concerns one file. A disk
  * whose reads all fail is detected at its next write.
  */
 public enum DiskFault {
     /** The disk is full: it works again once there is room. */
     ROOM,
+    /**
+     * The process or the system lacks descriptors or memory. That passes, and says nothing about the files. Only a write or an
+     * fsync that fails for lack of memory counts as {@link #DIRECTORY}, because it may have dropped earlier writes.
+     */
+    SHORTAGE,
     /** One file or directory cannot be used as it should; the others can. */
     FILE,
     /** Nothing in the directory is to be trusted or used any more. */
@@ -49,14 +54,28 @@ public enum DiskFault {
     /** Classifies a failure. */
     public static DiskFault of(IOException failed) {
         return switch (failed) {
+            case IOException any when isShortage(any) -> SHORTAGE;
             case DiskFullException full -> ROOM;
             case UnreadableException unreadable -> FILE;
             case FileNotFoundException missing -> FILE;
             case EOFException cut -> FILE;
             case FileSystemException named when !isOfAllFiles(named.getReason()) -> FILE;
             // One log was being changed when the disk got full, and cannot be used before that is finished.
-            default -> failed.getCause() instanceof DiskFullException || isLackOfDescriptors(failed) ? FILE : DIRECTORY;
+            default -> failed.getCause() instanceof DiskFullException ? FILE : DIRECTORY;
         };
+    }
+
+    private static boolean isShortage(IOException failed) {
+        boolean hasWrittenNothing = failed instanceof FileSystemException || failed instanceof UnreadableException;
+        return isLackOfDescriptors(failed)
+                || (hasWrittenNothing && reasonOf(failed).contains("cannot allocate memory"))
+                || (failed.getCause() instanceof IOException cause && isShortage(cause));
+    }
+
+    /** Leaves out the path if it can, because users choose parts of it. */
+    private static String reasonOf(IOException failed) {
+        String reason = failed instanceof FileSystemException named ? named.getReason() : failed.getMessage();
+        return String.valueOf(reason).toLowerCase(Locale.ROOT);
     }
 
     private static boolean isOfAllFiles(String reason) {
@@ -75,12 +94,9 @@ public enum DiskFault {
         };
     }
 
-    /**
-     * Returns true if the failure means that the process or the system has no file descriptor left, which is no sign of
-     * a bad disk.
-     */
-    public static boolean isLackOfDescriptors(IOException failed) {
-        return String.valueOf(failed.getMessage()).toLowerCase(Locale.ROOT).contains("too many open files");
+    /** Returns true for the one {@link #SHORTAGE} that closing another file can end. */
+    static boolean isLackOfDescriptors(IOException failed) {
+        return reasonOf(failed).contains("too many open files");
     }
 
     /** Returns true if the failure is a missing file permission, which casts no doubt on earlier writes. */
@@ -91,7 +107,7 @@ public enum DiskFault {
     /** Returns the path of the file whose content is lost, if the failure is a failed read or a missing file. */
     public static Optional<String> unreadableFile(IOException failed) {
         return switch (failed) {
-            case UnreadableException unreadable -> Optional.of(unreadable.path);
+            case UnreadableException unreadable when of(failed) == FILE -> Optional.of(unreadable.path);
             case NoSuchFileException missing -> Optional.ofNullable(missing.getFile());
             default -> Optional.empty();
         };

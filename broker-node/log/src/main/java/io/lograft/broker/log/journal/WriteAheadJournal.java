@@ -135,7 +135,8 @@ public final class WriteAheadJournal {
         try {
             file.force();
         } catch (IOException failed) {
-            failure = failed;
+            // A file that could not be opened for its fsync still has its writes in the page cache.
+            failure = DiskFault.of(failed) == DiskFault.SHORTAGE ? null : failed;
             throw failed;
         }
         space.written(block, sizeBytes);

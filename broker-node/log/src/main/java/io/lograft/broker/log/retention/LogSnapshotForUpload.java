@@ -2,6 +2,8 @@ package io.lograft.broker.log.retention;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.DeletionGate;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.state.AppendTimes;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.List;
  * @param compactionReach compaction may have removed any record whose key has a newer record below this offset
  * @param wantedStartOffset the log start offset that clients have requested by deleting records, and are waiting for
  * @param isClockSound false if the broker's clock cannot be trusted, so that nothing may be deleted by age
- * @param heldFrom retention keeps the records from this offset on, because a queue may still need them
+ * @param heldFrom retention keeps the records from this offset on, because a mirror or a queue may still need them
  * @param restoreHoldMs how long deleted records may stay in remote storage for a restore point
  * @param restorePoint what the newest point needs. It has unread records only in the day after a restore
  */
@@ -34,6 +36,16 @@ public record LogSnapshotForUpload(
         long segmentMs,
         long restoreHoldMs,
         RestorePointNeeds restorePoint) {
+
+    /** Returns the holds that do not wait for retention to become due. */
+    public DeletionGate standingGate() {
+        return cleanup.gate().with(DeletionHold.Reason.UNREAD, restorePoint.unreadFrom(), 0);
+    }
+
+    /** Returns all holds on retention. A mirror delays the same deletions as a queue, so one hold stands for both. */
+    public DeletionGate gate() {
+        return standingGate().with(DeletionHold.Reason.QUEUE, heldFrom, 0);
+    }
 
     public long sizeBytes() {
         return segments.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();

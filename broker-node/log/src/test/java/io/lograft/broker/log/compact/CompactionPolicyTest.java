@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.compact.CompactionPolicy.Plan;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
-import io.lograft.broker.log.config.DeletionHold;
+import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ final class CompactionPolicyTest {
         List<SegmentRetentionInfo> segments = SEGMENTS.stream()
                 .map(one -> new SegmentRetentionInfo(one.baseOffset(), one.nextOffset(), 100, 0, one.maxTimestampMs()))
                 .toList();
-        CleanupConfig held = CleanupConfig.DEFAULTS.with(new DeletionHold(15, 10_000));
+        CleanupConfig held = CleanupConfig.DEFAULTS.with(new MirrorHoldConfig(15, 10_000));
 
         assertThat(CompactionPolicy.heldFrom(segments, 0, held, NOW)).isEqualTo(10);
         assertThat(CompactionPolicy.heldFrom(segments, 20, held, NOW)).isEqualTo(20);

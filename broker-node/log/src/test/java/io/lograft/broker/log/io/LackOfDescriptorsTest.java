@@ -14,9 +14,9 @@ final class LackOfDescriptorsTest {
 
     @Test
     void itIsNoFailedDisk() {
-        assertThat(DiskFault.of(lack)).isEqualTo(DiskFault.FILE);
+        assertThat(DiskFault.of(lack)).isEqualTo(DiskFault.SHORTAGE);
         assertThat(DiskFault.of(new IOException("Too many open files in system")))
-                .isEqualTo(DiskFault.FILE);
+                .isEqualTo(DiskFault.SHORTAGE);
     }
 
     @Test

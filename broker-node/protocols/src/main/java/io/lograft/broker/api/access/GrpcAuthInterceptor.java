@@ -9,6 +9,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
@@ -169,7 +171,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                         peer.host(),
                         () -> identify(peer, claimed, headers)
                                 .thenApply(identity -> effectiveIdentity(identity, headers)))
-                .thenApply(identity -> admitted(call, identity, headers, claimed))
+                .thenApply(identity -> admitted(call, rule, identity, headers, claimed))
                 .whenComplete((identity, failure) -> {
                     if (failure != null) {
                         gated.end(RequestFailedException.in(failure));
@@ -203,21 +205,37 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
         return new ServerCall.Listener<>() {};
     }
 
-    /** Throws {@link RequestFailedException} if the broker has no room for another client's connection. */
-    private static CallerIdentity admitted(
-            ServerCall<?, ?> call, CallerIdentity identity, Metadata headers, OptionalInt claimed) {
+    /**
+     * Throws {@link RequestFailedException} if the broker has no room for another client's connection. A user who may lift that
+     * limit can still make the calls for that. The connection then goes on counting as a new one, so it cannot be used for others.
+     */
+    private CallerIdentity admitted(
+            ServerCall<?, ?> call,
+            RpcAccessRule<?, ?> rule,
+            CallerIdentity identity,
+            Metadata headers,
+            OptionalInt claimed) {
         GrpcCallMemoryLimiter.permitOf(call).ifPresent(permit -> {
             if (claimed.isPresent()) {
                 permit.admitUnverified();
             } else if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
                 permit.admitBroker();
             }
-            permit.admit(identity).ifPresent(why -> {
-                permit.close();
-                throw new RequestFailedException(why);
-            });
+            if (mayLiftLimits(rule, identity)) {
+                permit.admitIfRoom(identity);
+            } else {
+                permit.admit(identity).ifPresent(why -> {
+                    permit.close();
+                    throw new RequestFailedException(why);
+                });
+            }
         });
         return identity;
+    }
+
+    private boolean mayLiftLimits(RpcAccessRule<?, ?> rule, CallerIdentity identity) {
+        return rule.isExemptFromConnectionLimits()
+                && authorizer.may(identity, Operation.ALTER_CONFIGS, Resource.CLUSTER);
     }
 
     private static OptionalInt claimedBroker(Metadata headers) {

@@ -41,6 +41,7 @@ final class RpcAccessRule<Q, R> {
     private final List<BiFunction<AuthorizationContext<R>, Q, Q>> steps = new ArrayList<>();
     private BiFunction<Caller, R, R> visible = (caller, response) -> response;
     private Optional<R> throttleNotice = Optional.empty();
+    private boolean isExemptFromConnectionLimits;
     private Quota.Kind quota = Quota.Kind.REQUEST_PERCENTAGE;
     private ToIntBiFunction<ClusterImage, Q> cost = (image, request) -> 0;
 
@@ -91,6 +92,16 @@ final class RpcAccessRule<Q, R> {
 
     Optional<R> throttleNotice() {
         return throttleNotice;
+    }
+
+    /** Marks a call by which an operator finds a limit on connections or lifts it. That limit does not refuse it. */
+    RpcAccessRule<Q, R> exemptFromConnectionLimits() {
+        isExemptFromConnectionLimits = true;
+        return this;
+    }
+
+    boolean isExemptFromConnectionLimits() {
+        return isExemptFromConnectionLimits;
     }
 
     RpcAccessRule<Q, R> writesRecords() {

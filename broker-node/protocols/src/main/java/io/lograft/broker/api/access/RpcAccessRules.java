@@ -141,7 +141,9 @@ final class RpcAccessRules {
     }
 
     private static void metadata() {
-        users(MetadataServiceGrpc.getDescribeClusterMethod()).filtersResponse(ResponseAclFilters::cluster);
+        users(MetadataServiceGrpc.getDescribeClusterMethod())
+                .exemptFromConnectionLimits()
+                .filtersResponse(ResponseAclFilters::cluster);
         users(MetadataServiceGrpc.getListTopicsMethod()).filtersResponse(ResponseAclFilters::topicList);
         users(MetadataServiceGrpc.getDescribeTopicsMethod())
                 .filtersRequest(PerItemAclChecks::describeTopics)
@@ -260,7 +262,9 @@ final class RpcAccessRules {
         users(AdminServiceGrpc.getDescribeFencingMethod()).onCluster(DESCRIBE);
         users(AdminServiceGrpc.getElectLeadersMethod()).onCluster(ALTER).changesMetadata();
         users(AdminServiceGrpc.getReassignPartitionsMethod()).onCluster(ALTER).changesMetadata();
-        users(BalanceServiceGrpc.getDescribeBalanceMethod()).onCluster(DESCRIBE);
+        users(BalanceServiceGrpc.getDescribeBalanceMethod())
+                .exemptFromConnectionLimits()
+                .onCluster(DESCRIBE);
         users(BalanceServiceGrpc.getRebalanceClusterMethod()).onCluster(ALTER);
         users(BalanceServiceGrpc.getSetMaintenanceMethod()).onCluster(ALTER);
         users(BalanceServiceGrpc.getRetireBrokerMethod()).onCluster(ALTER);
@@ -347,8 +351,11 @@ final class RpcAccessRules {
     private static void operations() {
         users(OperationsServiceGrpc.getListEventsMethod()).onCluster(DESCRIBE);
         users(OperationsServiceGrpc.getListProblemsMethod()).onCluster(DESCRIBE);
-        users(DiagnosticsServiceGrpc.getListClientsMethod()).onCluster(DESCRIBE);
+        users(DiagnosticsServiceGrpc.getListClientsMethod())
+                .exemptFromConnectionLimits()
+                .onCluster(DESCRIBE);
         users(DiagnosticsServiceGrpc.getDescribeHealthMethod())
+                .exemptFromConnectionLimits()
                 .checks((call, request) -> {
                     if (!request.getTopicsOnly()) {
                         call.require(DESCRIBE, Resource.CLUSTER, request);
@@ -369,10 +376,12 @@ final class RpcAccessRules {
         users(HistoryServiceGrpc.getDescribeHistoryMethod());
         users(HistoryServiceGrpc.getListLagsMethod());
         users(OperationsServiceGrpc.getDescribeSettingsMethod())
+                .exemptFromConnectionLimits()
                 .checks((call, request) -> call.require(
                         DESCRIBE_CONFIGS,
                         request.hasBrokerId() ? Resource.CLUSTER : Resource.topic(request.getTopic())));
         users(OperationsServiceGrpc.getAlterBrokerSettingsMethod())
+                .exemptFromConnectionLimits()
                 .onCluster(ALTER_CONFIGS)
                 .changesMetadata();
         users(OperationsServiceGrpc.getListPolicyViolationsMethod()).filtersResponse(ResponseAclFilters::violations);
@@ -393,6 +402,7 @@ final class RpcAccessRules {
                         .distinct()
                         .forEach(operation -> call.require(operation, Resource.CLUSTER)));
         users(SecurityServiceGrpc.getDescribeAccessMethod())
+                .exemptFromConnectionLimits()
                 .onCluster(DESCRIBE)
                 .filtersResponse(ResponseAclFilters::access);
         users(SecurityServiceGrpc.getExplainAccessMethod()).onCluster(DESCRIBE);

@@ -109,7 +109,7 @@ public final class GrpcListOffsetsHandler implements LocalPartitionOffsetLookup 
     @Override
     public Optional<LogState> logState(PartitionId id) {
         return replicas.leader(id)
-                .map(leader -> remoteState(id)
+                .map(leader -> storageState(id)
                         .setLogStartOffset(leader.log().logStartOffset())
                         .setHighWatermark(leader.highWatermark())
                         .setLastStableOffset(leader.lastStableOffset())
@@ -118,12 +118,18 @@ public final class GrpcListOffsetsHandler implements LocalPartitionOffsetLookup 
                         .build());
     }
 
-    private LogState.Builder remoteState(PartitionId id) {
+    private LogState.Builder storageState(PartitionId id) {
         LogState.Builder state = LogState.newBuilder();
         replicas.uploaded(id)
                 .ifPresent(remote -> state.setLocalStartOffset(remote.localStartOffset())
                         .setRemoteEndOffset(remote.endOffset())
                         .setRemoteBytes(remote.sizeBytes()));
+        replicas.deletionHolds(id)
+                .forEach(hold -> state.addHoldsBuilder()
+                        .setReason(hold.reason())
+                        .setFromOffset(hold.fromOffset())
+                        .setUntilMs(hold.untilMs())
+                        .setDescription(hold.description()));
         return state;
     }
 

@@ -4,15 +4,18 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
+import io.lograft.broker.service.BrokerSettingRemovals;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.MetadataCommandSubmitter;
+import io.lograft.broker.service.SettingChange;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -226,12 +229,31 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         SettingsOwner owner = request.hasBrokerId()
                 ? SettingsOwner.broker(new BrokerId(request.getBrokerId()))
                 : SettingsOwner.ALL_BROKERS;
-        GrpcUnaryResponder.respondLater(
-                client,
-                new DynamicConfigService(controller, local.settings(), state::image)
-                        .alter(owner, request.getSetMap(), request.getRemoveList(), false)
-                        .thenApply(reply -> GrpcUnaryResponder.unlessRefused(
-                                reply, AlterBrokerSettingsResponse.getDefaultInstance())));
+        DynamicConfigService settings = new DynamicConfigService(controller, local.settings(), state::image);
+        // The dry run brings this broker's metadata up to date, from which the notes on removals are taken.
+        CompletableFuture<MetadataCommandReply> checked = request.getRemoveCount() == 0
+                ? CompletableFuture.completedFuture(MetadataCommandReply.OK)
+                : settings.alter(owner, request.getSetMap(), request.getRemoveList(), true);
+        GrpcUnaryResponder.respondLater(client, checked.thenCompose(dryRun -> {
+            AlterBrokerSettingsResponse response = GrpcUnaryResponder.unlessRefused(dryRun, outcomeOf(owner, request));
+            return settings.alter(owner, request.getSetMap(), request.getRemoveList(), false)
+                    .thenApply(reply -> GrpcUnaryResponder.unlessRefused(reply, response));
+        }));
+    }
+
+    private AlterBrokerSettingsResponse outcomeOf(SettingsOwner owner, AlterBrokerSettingsRequest request) {
+        BrokerSettingRemovals removals = new BrokerSettingRemovals(
+                state.image(), owner, SettingChange.of(owner, request.getSetMap(), request.getRemoveList()));
+        removals.unknownKey().ifPresent(key -> {
+            throw new RequestFailedException(
+                    ErrorCode.INVALID_CONFIG,
+                    "brokers have no setting '" + TopicNameAndConfigValidator.abbreviate(key)
+                            + "'; lograft broker config lists their settings");
+        });
+        return AlterBrokerSettingsResponse.newBuilder()
+                .setIsUnchanged(!removals.changesAnything())
+                .addAllNotes(removals.notes())
+                .build();
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.BrokerClusterView;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
-import io.lograft.broker.concurrent.FifoByteBudget;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -47,6 +47,8 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
     private final ProduceBacklogLimiter backlog;
     private final ProduceBatchDispatcher intake;
     private final Optional<Caller> caller = GrpcCallerContext.current();
+    private final Tenant tenant =
+            caller.map(sender -> Tenant.of(sender.identity())).orElse(Tenant.at(""));
     /** Serves the requests that had to wait. */
     private final Executor deferredExecutor;
 
@@ -89,17 +91,17 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
         for (ProduceBatch batch : batches) {
             bytes += batch.getRecords().size();
         }
-        backlog.enter(bytes, started(batches.size(), bytes), new ProduceBacklogLimiter.Request() {
+        backlog.enter(tenant, bytes, started(batches.size(), bytes), new ProduceBacklogLimiter.Request() {
             @Override
-            public void admitted(FifoByteBudget budget) {
-                batches.forEach(batch -> accept(batch, budget));
+            public void admitted(ProduceBacklogLimiter.Admission admission) {
+                batches.forEach(batch -> accept(batch, admission));
                 served();
             }
 
             @Override
-            public void admittedLater(FifoByteBudget budget) {
+            public void admittedLater(ProduceBacklogLimiter.Admission admission) {
                 deferredExecutor.execute(() -> {
-                    batches.forEach(batch -> acceptUnlessClosed(batch, budget));
+                    batches.forEach(batch -> acceptUnlessClosed(batch, admission));
                     served();
                 });
             }
@@ -121,18 +123,18 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
      * Accepts a batch that had to wait, unless its stream has broken. The client resends such batches, and these copies
      * would land behind its newer ones.
      */
-    private void acceptUnlessClosed(ProduceBatch request, FifoByteBudget budget) {
+    private void acceptUnlessClosed(ProduceBatch request, ProduceBacklogLimiter.Admission admission) {
         if (isClosed() && acks(request) != RequiredAcks.NONE) {
-            budget.release(request.getRecords().size());
+            admission.release(request.getRecords().size());
         } else {
-            accept(request, budget);
+            accept(request, admission);
         }
     }
 
-    private void accept(ProduceBatch request, FifoByteBudget budget) {
+    private void accept(ProduceBatch request, ProduceBacklogLimiter.Admission admission) {
         int size = request.getRecords().size();
         Runnable release = () -> {
-            budget.release(size);
+            admission.release(size);
             released(size);
         };
         ProduceBatchDispatcher.Reply reply = replyFor(request, outcome -> release.run());

@@ -1,6 +1,6 @@
 package io.lograft.broker.api.produce;
 
-import io.lograft.broker.concurrent.FifoByteBudget;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class StalledProducePartitionTracker {
         private int ticksWithoutCommit;
     }
 
-    private final FifoByteBudget queue;
+    private final TenantFairSharePool.Lease queue;
     private final long bytesMax;
 
     // Guarded by this object's monitor.
@@ -51,7 +51,7 @@ final class StalledProducePartitionTracker {
     private long movedBytes;
 
     /** Takes at most {@code bytesMax} of the queue. */
-    StalledProducePartitionTracker(FifoByteBudget queue, long bytesMax) {
+    StalledProducePartitionTracker(TenantFairSharePool.Lease queue, long bytesMax) {
         this.queue = queue;
         this.bytesMax = bytesMax;
     }

@@ -11,6 +11,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.ReplacedNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,9 @@ public final class AutoTopicCreator {
         if (TopicNameAndConfigValidator.checkName(name).isPresent()) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
-        if (!isAutomatic || InternalTopic.named(name).isPresent()) {
+        if (!isAutomatic
+                || ReplacedNames.isReplaced(name)
+                || InternalTopic.named(name).isPresent()) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
         if (caller.authorize(Operation.CREATE, Resource.topic(name)).isPresent()) {
@@ -74,7 +77,7 @@ public final class AutoTopicCreator {
                 && caller.delayMs(Quota.Kind.CONTROLLER_MUTATION_RATE) == 0
                 && inFlight.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
-            CompletableFuture<MetadataCommandReply> created = together.create(name, 0, 0, Map.of(), false);
+            CompletableFuture<MetadataCommandReply> created = together.createAutomatically(name);
             // A policy refuses before the batch is sent.
             if (created.state() == Future.State.SUCCESS && created.resultNow().error() == ErrorCode.POLICY_VIOLATION) {
                 inFlight.remove(name);

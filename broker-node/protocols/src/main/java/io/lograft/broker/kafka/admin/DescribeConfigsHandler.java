@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -40,6 +41,10 @@ import org.apache.kafka.common.protocol.Errors;
 public final class DescribeConfigsHandler implements KafkaRequestHandler {
 
     static final String UNSUPPORTED_TYPE_MESSAGE = "only topics, brokers and groups have settings";
+
+    /** The topic settings that Kafka does not have. The manual's file for MirrorMaker has the same pattern. */
+    static final Pattern OWN_TOPIC_KEYS = Pattern.compile(
+            "flush.mode|read.only|remote.upload.interval.ms|remote.restore.hold.ms|.*schema.validation.*|.*subject.name.strategy");
 
     private final KafkaMetadataView cluster;
     private final EffectiveSettingResolver sources;
@@ -135,7 +140,16 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
 
     private List<DescribeConfigsResourceResult> topicConfigs(List<Layered> settings) {
         int version = cluster.image().metadataVersion();
-        return configs(settings, layered -> TopicNameAndConfigValidator.missingFeature(layered.setting(), version));
+        List<DescribeConfigsResourceResult> configs =
+                configs(settings, layered -> TopicNameAndConfigValidator.missingFeature(layered.setting(), version));
+        // MirrorMaker gives its target topic each writable value that was set at run time, also an inherited one.
+        for (DescribeConfigsResourceResult config : configs) {
+            boolean isInherited = config.configSource() == number(Source.ALL_BROKERS)
+                    || config.configSource() == number(Source.THIS_BROKER);
+            config.setReadOnly(
+                    isInherited && OWN_TOPIC_KEYS.matcher(config.name()).matches());
+        }
+        return configs;
     }
 
     private List<DescribeConfigsResourceResult> ofGroup(String name) {

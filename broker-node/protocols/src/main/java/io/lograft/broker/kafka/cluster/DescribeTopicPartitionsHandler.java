@@ -40,7 +40,8 @@ public final class DescribeTopicPartitionsHandler implements KafkaRequestHandler
         Map<String, Optional<TopicImage>> topics = new TreeMap<>();
         if (request.topics().isEmpty()) {
             cluster.image().topics().stream()
-                    .filter(topic -> call.caller().maySee(topic.name()))
+                    .filter(topic ->
+                            topic.isListedForPatterns() && call.caller().maySee(topic.name()))
                     .forEach(topic -> topics.put(topic.name(), Optional.of(topic)));
         }
         Set<String> denied = new HashSet<>();

@@ -8,6 +8,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -41,8 +42,8 @@ public final class MetadataHandler implements KafkaRequestHandler {
     @Override
     public void handle(KafkaRequestContext call) {
         MetadataRequestData request = call.request();
-        MetadataResponseData response =
-                new MetadataResponseData().setClusterId(cluster.image().clusterId());
+        ClusterImage image = cluster.image();
+        MetadataResponseData response = new MetadataResponseData().setClusterId(image.clusterId());
         var brokers = cluster.brokers(call.connection().listener());
         brokers.forEach((id, address) -> response.brokers()
                 .add(new MetadataResponseBroker()
@@ -60,7 +61,8 @@ public final class MetadataHandler implements KafkaRequestHandler {
                 || (call.version() == 0 && request.topics().isEmpty());
         if (isAboutAll) {
             cluster.image().topics().stream()
-                    .filter(topic -> call.caller().maySee(topic.name()))
+                    .filter(topic ->
+                            topic.isListedForPatterns() && call.caller().maySee(topic.name()))
                     .forEach(topic -> response.topics().add(described(topic, brokers.keySet())));
         } else {
             Set<Object> answered = new HashSet<>();
@@ -75,6 +77,12 @@ public final class MetadataHandler implements KafkaRequestHandler {
             if (request.allowAutoTopicCreation()) {
                 createUnknown(call.caller(), response);
             }
+        }
+        long wallMs = call.caller().authorizer().clock().wallMs();
+        for (MetadataResponseTopic topic : response.topics()) {
+            image.topic(KafkaMetadataView.topicId(topic.topicId()))
+                    .filter(sent -> topic.errorCode() == Errors.NONE.code())
+                    .ifPresent(sent -> call.connection().cachedTopics().described(sent, wallMs));
         }
         call.respond(response);
     }

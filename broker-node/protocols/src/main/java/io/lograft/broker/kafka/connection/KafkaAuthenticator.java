@@ -16,6 +16,7 @@ import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Failure;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -333,5 +334,10 @@ public final class KafkaAuthenticator {
             GrpcOnKafkaPortDetector.after(connection, identity)
                     .ifPresent(detour -> connection.pipeline().addBefore(frames.name(), null, detour));
         }
+    }
+
+    /** Returns the metadata by which this connection's requests are authorized. */
+    ClusterImage image() {
+        return authorizer.image();
     }
 }

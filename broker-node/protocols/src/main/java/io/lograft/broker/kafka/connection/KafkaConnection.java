@@ -4,6 +4,7 @@ import io.lograft.access.Quota;
 import io.lograft.broker.access.RequestQuotaThrottle;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.transport.ConnectionCloser;
 import io.lograft.model.FutureErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
@@ -39,6 +40,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private static final int CALLS_MAX = 256;
     private static final int CALL_BYTES_MAX = 8 << 20;
     private static final int SESSION_PARTITIONS_MAX = 10_000;
+    private static final long WATCH_INTERVAL_MS = 250;
     private static final AtomicLong ACCEPTED = new AtomicLong();
 
     private final long number = ACCEPTED.incrementAndGet();
@@ -52,6 +54,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetchSession fetchSession = new IncrementalFetchSession(SESSION_PARTITIONS_MAX);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CachedTopicTracker cachedTopics = new CachedTopicTracker();
+    private final UnreadResponseTimer unread = new UnreadResponseTimer();
     private ChannelHandlerContext context;
     private final RequestQuotaThrottle throttle = new RequestQuotaThrottle(
             (delayMs, task) -> context.executor().schedule(task, delayMs, TimeUnit.MILLISECONDS),
@@ -63,6 +67,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private long callBytes;
     private boolean isBeginning;
     private boolean isPaused;
+    private boolean isWatchScheduled;
 
     /** The preparation of the next request to start. Null until that request is due. */
     private CompletableFuture<Void> preparation;
@@ -150,6 +155,21 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public IncrementalFetchSession fetchSession() {
         return fetchSession;
+    }
+
+    @Override
+    public CachedTopicTracker cachedTopics() {
+        return cachedTopics;
+    }
+
+    @Override
+    public long unreadMs() {
+        return unread.durationMs();
+    }
+
+    @Override
+    public void drop() {
+        context.executor().execute(() -> ConnectionCloser.closeNow(context.channel()));
     }
 
     @Override
@@ -320,8 +340,30 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         if (hasWritten) {
             context.flush();
         }
+        watchIfNeeded();
         updateBackpressure();
         begin();
+    }
+
+    /** Only a connection with an unread response, or with a topic that may lose its name, has a timer. */
+    private void watchIfNeeded() {
+        boolean hasUnread = unread.sample(context.channel());
+        if (!isWatchScheduled && isOpen() && (hasUnread || cachedTopics.isWatching())) {
+            isWatchScheduled = true;
+            context.executor().schedule(this::watch, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void watch() {
+        isWatchScheduled = false;
+        // A client would send an unanswered request again, and could write its records twice.
+        if (isOpen()
+                && calls.isEmpty()
+                && !unread.sample(context.channel())
+                && cachedTopics.hasOutdatedTopic(authenticator.image())) {
+            end("a topic that it has written to was replaced by a restore");
+        }
+        watchIfNeeded();
     }
 
     private void write(KafkaRequestContext call) {

@@ -72,6 +72,15 @@ public final class KafkaRequestContext {
         /** Returns the connection's fetch session. Only the fetch that is being served may use it. */
         IncrementalFetchSession fetchSession();
 
+        /** Returns what the client may have cached about topics. Network loop only. */
+        CachedTopicTracker cachedTopics();
+
+        /** Returns for how long the client has taken no byte of the responses that wait for it. Any thread. */
+        long unreadMs();
+
+        /** Ends the connection at once, and drops the responses that wait for the client. Any thread. */
+        void drop();
+
         /** Ends the connection, as a call has failed for a reason that is not the client's. Any thread. */
         void fail(Throwable cause);
 

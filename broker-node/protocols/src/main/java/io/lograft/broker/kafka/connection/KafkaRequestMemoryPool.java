@@ -30,7 +30,7 @@ final class KafkaRequestMemoryPool {
     private final TenantByteBudget large;
 
     KafkaRequestMemoryPool(long bytesMax, HeapAccount heap) {
-        small = TenantByteBudget.forSmallRequests(bytesMax / 8, heap);
+        small = TenantByteBudget.ignoringHeap(bytesMax / 8, heap);
         ordinary = new TenantByteBudget(bytesMax / 8 * 3, heap);
         large = new TenantByteBudget(bytesMax / 2, heap);
     }

@@ -86,6 +86,9 @@ final class DelayedFetch {
     /** Whether the disk has found a batch too large for the last part of the response. Then no more partitions are read. */
     private boolean isOutOfRoom;
 
+    /** Whether records were left out because other responses hold the memory. */
+    private boolean lacksMemory;
+
     private boolean hasFailure;
     private boolean isWaitOver;
     /** Null until the fetch waits. */
@@ -411,11 +414,13 @@ final class DelayedFetch {
         // A read that went on at the disk may have begun with a compacted batch that has no record for the client.
         boolean isFirst = bytesRead == (hadDiskResult ? position.bytes : 0);
         if (allowed == 0 || (room <= 0 && !isFirst)) {
+            lacksMemory |= allowed == 0;
             position.cursor.dropDiskRead();
             return;
         }
         int takenMax = isFirst ? environment.memory().firstBatchBytesMax(lease) : room;
         PartitionFetchCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
+        lacksMemory |= isFirst && takenMax < Integer.MAX_VALUE && position.cursor.wasBatchTooLarge();
         // Each further partition would wait for a turn at the disk, most likely to learn the same.
         isOutOfRoom |= hadDiskResult
                 && batches.sizeBytes() == 0
@@ -454,6 +459,11 @@ final class DelayedFetch {
             if (!isQuiet || !session.tryKeep(position.partition, position.cursor, loop)) {
                 position.cursor.close();
             }
+        }
+        if (bytes > 0) {
+            environment.memory().sending(call, lease);
+        } else if (lacksMemory) {
+            environment.memory().waiting(Tenant.of(call.caller().identity()), lease);
         }
         environment.metrics().fetched(bytes);
         call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);

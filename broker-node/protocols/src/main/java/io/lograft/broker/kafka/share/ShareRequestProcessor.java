@@ -214,6 +214,9 @@ final class ShareRequestProcessor {
         TenantFairSharePool.Lease memory =
                 environment.memory().lease(Tenant.of(call.caller().identity()));
         int bytesMax = environment.memory().responseBytesMax(memory);
+        if (bytesMax == 0) {
+            environment.memory().waiting(Tenant.of(call.caller().identity()), memory);
+        }
         // While the user's share of the memory is used up, the fetch waits out its time without a partition.
         CompletableFuture<List<QueueAcquireResult>> acquired = session.worker()
                 .acquire(new QueueAcquireRequest(
@@ -227,6 +230,9 @@ final class ShareRequestProcessor {
             List<QueueAcquireResult> all = new ArrayList<>(denied);
             found.forEach(partition ->
                     all.add(partition.ranges().isEmpty() ? partition : deliverOrRelease(partition, memory)));
+            if (all.stream().anyMatch(partition -> !partition.ranges().isEmpty())) {
+                environment.memory().sending(call, memory);
+            }
             // Only now, because the connection may have ended before the memory was taken.
             var _ = call.finished().thenRun(memory::close);
             return all;
@@ -256,6 +262,9 @@ final class ShareRequestProcessor {
             return acquired;
         }
 
+        if (denial.isEmpty()) {
+            environment.memory().waiting(Tenant.of(call.caller().identity()), memory);
+        }
         // If this fails, the leases expire.
         var _ = session.worker()
                 .settle(

@@ -9,6 +9,7 @@ import io.lograft.broker.api.RecordingClient;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
@@ -42,9 +43,10 @@ final class GrpcProduceStreamHandlerTest {
     /** Two batches, so that it is not modest. */
     private static final int REQUEST_BYTES = 2 * BATCH.size();
 
-    private static final int ADMITTED = HEAP_BYTES / 32 / REQUEST_BYTES;
+    private static final int ADMITTED = (int) TenantFairSharePool.shareOf(HEAP_BYTES / 32) / REQUEST_BYTES;
     private static final int QUEUED =
-            (int) MemoryPlan.ofHeap(HEAP_BYTES).bytes(MemoryBudgetCategory.PRODUCE_WAITING) / REQUEST_BYTES;
+            (int) TenantFairSharePool.shareOf(MemoryPlan.ofHeap(HEAP_BYTES).bytes(MemoryBudgetCategory.PRODUCE_WAITING))
+                    / REQUEST_BYTES;
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final ProduceServiceApi.Environment environment = new ProduceServiceApi.Environment(

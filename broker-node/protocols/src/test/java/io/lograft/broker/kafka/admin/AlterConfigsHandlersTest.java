@@ -15,6 +15,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -167,7 +168,8 @@ final class AlterConfigsHandlersTest {
                 cluster::image,
                 Map.of(key, "true"),
                 SettingLimitChecker.OnExcess.REFUSE,
-                TopicPolicyGuard.unconfigured());
+                TopicPolicyGuard.unconfigured(),
+                TopicSettingConflictFinder.UNCONFIGURED);
         assertThat(changes.create("events", 1, 1, Map.of("retention.ms", "5"), false)
                         .join()
                         .message())
@@ -343,7 +345,8 @@ final class AlterConfigsHandlersTest {
                 cluster::image,
                 Map.of(),
                 SettingLimitChecker.OnExcess.LOWER,
-                TopicPolicyGuard.unconfigured());
+                TopicPolicyGuard.unconfigured(),
+                TopicSettingConflictFinder.UNCONFIGURED);
 
         assertThat(changes.create("events", 1, 1, Map.of("max.message.bytes", "50000000"), false)
                         .join()

@@ -2,6 +2,8 @@ package io.lograft.broker.kafka.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -22,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -73,10 +76,41 @@ final class DelayedFetchTest {
         assertThat(read(request())).isEqualTo(bytes);
     }
 
+    @Test
+    void aFetchThatWaitsForMemoryTakesThatOfAClientWhichDoesNotRead() {
+        int bytes = read(request());
+        List<EmbeddedChannel> stalled = new ArrayList<>();
+        while (broker.refusals.of(BrokerOverloadLimit.FETCH_MEMORY) == 0) {
+            assertThat(stalled).hasSizeLessThan(MEMORY_BYTES);
+            EmbeddedChannel consumer = broker.connect();
+            consumer.freezeTime();
+            consumer.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void flush(ChannelHandlerContext context) {}
+            });
+            broker.send(consumer, SampleRequests.frame(ApiKeys.FETCH, VERSION, request()));
+            stalled.add(consumer);
+        }
+        assertThat(read(request())).isZero();
+        assertThat(stalled).allMatch(EmbeddedChannel::isOpen);
+
+        for (EmbeddedChannel consumer : stalled) {
+            consumer.advanceTimeBy(FetchMemoryLimiter.UNREAD_MS_MIN, TimeUnit.MILLISECONDS);
+            consumer.runScheduledPendingTasks();
+        }
+        assertThat(stalled).as("nobody waits now").allMatch(EmbeddedChannel::isOpen);
+        assertThat(read(request())).isZero();
+        stalled.forEach(EmbeddedChannel::runPendingTasks);
+
+        assertThat(stalled).filteredOn(consumer -> !consumer.isOpen()).hasSize(1);
+        assertThat(read(request())).isBetween(1, bytes);
+        stalled.forEach(EmbeddedChannel::close);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 500})
     void hundredsOfStalledConsumersLeaveRoomForOthers(int users) {
-        FetchMemoryLimiter memory = new FetchMemoryLimiter(128 << 20);
+        FetchMemoryLimiter memory = new FetchMemoryLimiter(128 << 20, new LimitRejectionCounter());
         TenantFairSharePool.Lease reading = memory.lease(new Tenant("user 0"));
         assertThat(memory.responseBytesMax(reading)).isEqualTo(8 << 20);
         for (int consumer = 0; consumer < 500; consumer++) {
@@ -89,7 +123,7 @@ final class DelayedFetchTest {
     @ParameterizedTest
     @ValueSource(ints = {1 << 20, 23 << 20, 32 << 20})
     void unreadBatchesOfOneUserLeaveRoomForLargeAnswersToOthers(int batchBytes) {
-        FetchMemoryLimiter memory = new FetchMemoryLimiter(64 << 20);
+        FetchMemoryLimiter memory = new FetchMemoryLimiter(64 << 20, new LimitRejectionCounter());
         TenantFairSharePool.Lease greedy = memory.lease(new Tenant("greedy"));
         while (memory.responseBytesMax(greedy) > 0 && batchBytes <= memory.firstBatchBytesMax(greedy)) {
             greedy.take(batchBytes);

@@ -26,8 +26,13 @@ public final class RemoteObjectBuilder {
      * An object that is ready to be stored.
      *
      * @param epochs of its batches, ascending
+     * @param producers those of its footer
      */
-    public record Finished(RemoteObject object, List<EpochStart> epochs, List<ByteBuffer> parts) {}
+    public record Finished(
+            RemoteObject object,
+            List<EpochStart> epochs,
+            List<ProducerStates.Entry> producers,
+            List<ByteBuffer> parts) {}
 
     private final long baseOffset;
     private final long wallMs;
@@ -142,6 +147,7 @@ public final class RemoteObjectBuilder {
                         maxTimestampMs,
                         wallMs),
                 List.copyOf(epochs),
+                atEnd,
                 all);
     }
 }

@@ -23,6 +23,9 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
     /** Ends the random part of the key of a trimmed object. */
     private static final String TRIMMED_MARK = "c0ffffff";
 
+    /** Ends the random part of the key of an object that was uploaded while the one before it was on its way. */
+    private static final String AHEAD_MARK = "a0ffffff";
+
     public static final String MANIFEST = ".manifest";
 
     private static final Pattern NAME =
@@ -95,5 +98,15 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
     /** Returns true for a {@link #trimmedKey}. Such an object may have a later leader epoch than the objects after it. */
     public static boolean isTrimmed(String key) {
         return key.endsWith(TRIMMED_MARK + OBJECT);
+    }
+
+    /** Returns the key for an object whose upload begins before the object in front of it is stored. */
+    public String aheadKey(long baseOffset, long random) {
+        return key(OBJECT, baseOffset, random << Integer.SIZE | Long.parseLong(AHEAD_MARK, 16));
+    }
+
+    /** Returns true for an {@link #aheadKey}. The object in front of such an object may never have been stored. */
+    public static boolean isAhead(String key) {
+        return key.endsWith(AHEAD_MARK + OBJECT);
     }
 }

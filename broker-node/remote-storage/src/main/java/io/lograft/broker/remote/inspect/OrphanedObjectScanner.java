@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.inspect;
 
+import io.lograft.broker.remote.UnreferencedKeyFinder;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
@@ -9,55 +10,33 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Lists the objects of a cluster's topics in remote storage, and finds the objects that no manifest (a partition's list
- * of its objects) references. Keys arrive in partition and offset order, so only one key listing, one manifest and one
- * manifest page are in memory at a time. Blocking; not thread-safe.
+ * of its objects) references. Keys arrive in partition and offset order, so only one key listing, one manifest and a few
+ * of its pages are in memory at a time. Blocking; not thread-safe.
  */
 final class OrphanedObjectScanner {
     /** Other keys of the cluster, such as its backups of metadata, belong to no topic. */
     private static final Pattern OF_PARTITION = Pattern.compile("[^/]+/(\\p{XDigit}{32})/([0-9]{1,9})/.*");
 
+    /** Enough for the manifest, and for one page of each level below it. */
+    private static final int LISTS_MAX = 8;
+
     private interface Download {
         List<RemoteObject> entries() throws ObjectStoreException;
     }
 
-    /** The entries of the manifest or page that was needed last. */
-    private static final class LastList {
-        private String key = "";
-        private Optional<List<RemoteObject>> entries = Optional.empty();
-
-        /**
-         * Returns the entries listed under the key, downloading them unless the previous call used the same key.
-         * Returns empty if that object is missing or damaged: it has then just been replaced, or was already reported
-         * with its partition.
-         */
-        Optional<List<RemoteObject>> of(String wanted, Download download) throws ObjectStoreException {
-            if (!key.equals(wanted)) {
-                key = wanted;
-                try {
-                    entries = Optional.of(download.entries());
-                } catch (ObjectStoreException failure) {
-                    if (failure.kind() == ObjectStoreException.Kind.UNAVAILABLE) {
-                        throw failure;
-                    }
-                    entries = Optional.empty();
-                }
-            }
-            return entries;
-        }
-    }
-
     private final BucketVerificationCallState step;
     private final RemoteObjectDownloader downloader;
-    private final LastList manifest = new LastList();
-    private final LastList page = new LastList();
-    private final LastList pagesOfPages = new LastList();
+    /** The entries of the manifests and pages that were needed last, by their keys. The oldest comes first. */
+    private final SequencedMap<String, Optional<List<RemoteObject>>> lists = new LinkedHashMap<>();
 
     OrphanedObjectScanner(BucketVerificationCallState step) {
         this.step = step;
@@ -121,16 +100,7 @@ final class OrphanedObjectScanner {
             return false;
         }
         return !pointer.hasManifest()
-                || !(mayBeReferenced(key, name.get().number(), pointer) || mayBePageOfPages(key, pointer));
-    }
-
-    private boolean mayBePageOfPages(String key, RemoteLogRecord pointer) throws ObjectStoreException {
-        String manifestKey = pointer.manifestKey();
-        return key.endsWith(RemoteObjectKeys.PAGE)
-                && pagesOfPages
-                        .of(manifestKey, () -> ObjectStoreRequestAwaiter.await(downloader.pagesOfPages(manifestKey)))
-                        .map(all -> all.stream().anyMatch(entry -> entry.key().equals(key)))
-                        .orElse(true);
+                || isUnreferenced(new UnreferencedKeyFinder.Candidate(key, name.get()), pointer.manifestKey());
     }
 
     /** Each upload replaces the manifest, and the old one is deleted after a delay. So every change of leader leaves some. */
@@ -148,16 +118,40 @@ final class OrphanedObjectScanner {
                         || name.number() >= pointer.extent().endOffset());
     }
 
-    private boolean mayBeReferenced(String key, long baseOffset, RemoteLogRecord pointer) throws ObjectStoreException {
-        Optional<List<RemoteObject>> entries = manifest.of(
-                pointer.manifestKey(),
-                () -> ObjectStoreRequestAwaiter.await(downloader.manifest(pointer.manifestKey()))
+    /** A sweep decides by the same comparison. A key that a lost list may name counts as referenced. */
+    private boolean isUnreferenced(UnreferencedKeyFinder.Candidate key, String manifestKey)
+            throws ObjectStoreException {
+        Optional<List<RemoteObject>> entries = entriesOf(
+                manifestKey,
+                () -> ObjectStoreRequestAwaiter.await(downloader.storedManifest(manifestKey))
                         .referencedEntries());
-        Optional<RemoteObject> holder = entries.flatMap(all -> RemoteObject.holding(all, baseOffset));
-        if (holder.filter(entry -> entry.isPage() && !entry.key().equals(key)).isPresent()) {
-            entries = page.of(holder.get().key(), () -> ObjectStoreRequestAwaiter.await(downloader.page(holder.get())));
+        if (entries.isEmpty()) {
+            return false;
         }
-        return entries.map(all -> all.stream().anyMatch(entry -> entry.key().equals(key)))
-                .orElse(true);
+        UnreferencedKeyFinder finder = new UnreferencedKeyFinder(List.of(key), entries.get());
+        while (finder.nextPage().isPresent()) {
+            RemoteObject page = finder.nextPage().get();
+            entriesOf(page.key(), () -> ObjectStoreRequestAwaiter.await(downloader.matchingPage(page)))
+                    .ifPresentOrElse(finder::pageLoaded, finder::skipPage);
+        }
+        return !finder.unreferenced().isEmpty();
+    }
+
+    /** Returns empty if the list is missing or damaged. It has then just been replaced, or was reported with its partition. */
+    private Optional<List<RemoteObject>> entriesOf(String key, Download download) throws ObjectStoreException {
+        Optional<List<RemoteObject>> entries;
+        try {
+            entries = lists.containsKey(key) ? lists.get(key) : Optional.of(download.entries());
+        } catch (ObjectStoreException failure) {
+            if (failure.kind() == ObjectStoreException.Kind.UNAVAILABLE) {
+                throw failure;
+            }
+            entries = Optional.empty();
+        }
+        lists.putLast(key, entries);
+        if (lists.size() > LISTS_MAX) {
+            lists.pollFirstEntry();
+        }
+        return entries;
     }
 }

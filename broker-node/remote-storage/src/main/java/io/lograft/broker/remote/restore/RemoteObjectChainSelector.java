@@ -1,23 +1,22 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectChain;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reconstructs the sequence of a partition's objects in remote storage when the manifest that lists them is lost. It
- * starts at the last object, and repeatedly picks the object that ends at the offset where the current one begins. This
- * works because objects hold only committed records, and each upload begins at the end offset of an earlier upload that
- * is recorded in the cluster metadata. Does no I/O.
+ * Chooses the object with which a restored partition ends, when no manifest says so. {@link RemoteObjectChain} then finds the objects
+ * in front of it. Objects hold only committed records, so a restore may use those that no manifest names. Does no I/O.
  */
 final class RemoteObjectChainSelector {
     private static final Comparator<RemoteObject> BY_EPOCH =
@@ -50,17 +49,44 @@ final class RemoteObjectChainSelector {
 
     /** The objects that lead up to this one without a gap, ascending, and not from further back than an offset. */
     static List<RemoteObject> upTo(RemoteObject last, List<RemoteObject> objects, long fromOffset) {
-        Map<Long, RemoteObject> byEnd = objects.stream()
-                .filter(object -> object.baseOffset() < object.nextOffset()
-                        && (isTrimmed(object) || epochOf(object) <= epochOf(last)))
-                .collect(Collectors.toMap(RemoteObject::nextOffset, object -> object, BinaryOperator.maxBy(BY_EPOCH)));
-        Deque<RemoteObject> chain = new ArrayDeque<>();
-        for (RemoteObject next = last;
-                next != null && next.nextOffset() > fromOffset;
-                next = byEnd.get(next.baseOffset())) {
-            chain.addFirst(next);
+        RemoteObjectChain chain = new RemoteObjectChain(last.baseOffset());
+        objects.stream()
+                .filter(object ->
+                        object.nextOffset() > fromOffset && (isTrimmed(object) || epochOf(object) <= epochOf(last)))
+                .sorted(Comparator.comparing(RemoteObjectChain::nameOf, RemoteObjectChain.LAST_FIRST))
+                .forEach(chain::offer);
+        return last.nextOffset() > fromOffset
+                ? Stream.concat(chain.entries().stream(), Stream.of(last)).toList()
+                : List.of();
+    }
+
+    /**
+     * Leaves out the objects that a leader has stored ahead of one that never arrived. If an object from a later round follows them,
+     * their round was committed, and the one in front is lost.
+     *
+     * @param committedBelow the objects in front of this offset are known to have been stored
+     */
+    static List<RemoteObject> withoutUnfinished(List<RemoteObject> objects, long committedBelow) {
+        List<RemoteObject> ascending = objects.stream()
+                .sorted(Comparator.comparingLong(RemoteObject::baseOffset))
+                .toList();
+        NavigableMap<Long, Long> lastRoundByEpoch = ascending.stream()
+                .filter(object -> !RemoteObjectKeys.isAhead(object.key()) && !isTrimmed(object))
+                .collect(Collectors.toMap(
+                        RemoteObjectChainSelector::epochOf, RemoteObject::baseOffset, Math::max, TreeMap::new));
+        Set<Long> ends = new HashSet<>();
+        List<RemoteObject> kept = new ArrayList<>();
+        for (RemoteObject object : ascending) {
+            if (!RemoteObjectKeys.isAhead(object.key())
+                    || ends.contains(object.baseOffset())
+                    || object.baseOffset() <= committedBelow
+                    || lastRoundByEpoch.tailMap(epochOf(object)).values().stream()
+                            .anyMatch(base -> base >= object.nextOffset())) {
+                ends.add(object.nextOffset());
+                kept.add(object);
+            }
         }
-        return List.copyOf(chain);
+        return kept;
     }
 
     /**

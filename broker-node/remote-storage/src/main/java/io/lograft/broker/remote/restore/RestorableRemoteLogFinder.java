@@ -103,7 +103,8 @@ record RestorableRemoteLogFinder(
     private CompletableFuture<Found> withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
         Found found = new Found(log.id(), Optional.of(log));
-        return open(log.laterObjects(objects)).thenCompose(opened -> {
+        return open(log.laterObjects(objects)).thenCompose(all -> {
+            List<RemoteObject> opened = RemoteObjectChainSelector.withoutUnfinished(all, 0);
             Optional<RemoteObject> last = RemoteObjectChainSelector.last(opened, false)
                     .filter(object -> object.nextOffset() > extent.endOffset());
             if (last.isEmpty()) {
@@ -197,7 +198,8 @@ record RestorableRemoteLogFinder(
         String problem = empty.topic().name() + "-" + id.partition() + " has no manifest"
                 + unreadable.map(why -> " (" + why + ")").orElse("");
         return inheritedObjects(id)
-                .thenCompose(inherited -> chainOf(empty, own, inherited).thenCompose(chain -> {
+                .thenCompose(inherited -> chainOf(empty, own, inherited).thenCompose(usable -> {
+                    List<RemoteObject> chain = usable.objects();
                     List<Listed> all =
                             Stream.concat(own.stream(), inherited.stream()).toList();
                     if (chain.isEmpty()) {
@@ -214,6 +216,9 @@ record RestorableRemoteLogFinder(
                         RemoteExtent extent = log.pointer().extent();
                         String note = problem + ", so one is rebuilt from its objects, with the offsets "
                                 + extent.startOffset() + " to " + (extent.endOffset() - 1);
+                        if (usable.hasUnfinished() && !hasGap) {
+                            return found.leaving(note + "; the later objects are not used, because one is missing");
+                        }
                         return hasGap
                                 ? found.leaving(note + "; the older objects are not used, because one is lost")
                                 : found.with(note + "; records that were deleted from its start may be back"
@@ -236,11 +241,20 @@ record RestorableRemoteLogFinder(
                         .toList());
     }
 
-    private CompletableFuture<List<RemoteObject>> chainOf(
-            RemoteManifest empty, List<Listed> own, List<Listed> inherited) {
+    /** Without a manifest, objects that look like those of an unfinished upload may also follow a lost one. */
+    private record Chain(List<RemoteObject> objects, boolean hasUnfinished) {}
+
+    private CompletableFuture<Chain> chainOf(RemoteManifest empty, List<Listed> own, List<Listed> inherited) {
         RemoteExtent known = saved.remote().log(empty.id()).extent();
         return open(inherited)
-                .thenCompose(former -> open(own).thenApply(objects -> {
+                .thenCompose(former -> open(own).thenApply(opened -> {
+                    // Retention may have deleted the objects in front of the first.
+                    long first = Stream.concat(former.stream(), opened.stream())
+                            .mapToLong(RemoteObject::baseOffset)
+                            .min()
+                            .orElse(0);
+                    List<RemoteObject> objects =
+                            RemoteObjectChainSelector.withoutUnfinished(opened, Math.max(first, known.endOffset()));
                     List<RemoteObject> all =
                             Stream.concat(former.stream(), objects.stream()).toList();
                     List<RemoteObject> ends = objects.stream().allMatch(RemoteObjectChainSelector::isTrimmed)
@@ -249,9 +263,16 @@ record RestorableRemoteLogFinder(
                                             objects.stream())
                                     .toList()
                             : objects;
-                    return RemoteObjectChainSelector.last(ends, empty.extent().isBackup())
+                    List<RemoteObject> chain = RemoteObjectChainSelector.last(
+                                    ends, empty.extent().isBackup())
                             .map(last -> RemoteObjectChainSelector.upTo(last, all, known.startOffset()))
                             .orElse(List.of());
+                    long end = chain.isEmpty() ? 0 : chain.getLast().nextOffset();
+                    return new Chain(
+                            chain,
+                            opened.stream()
+                                    .anyMatch(object ->
+                                            object.nextOffset() > end && RemoteObjectKeys.isAhead(object.key())));
                 }));
     }
 

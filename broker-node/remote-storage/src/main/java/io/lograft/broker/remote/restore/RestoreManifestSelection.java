@@ -47,7 +47,8 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
      *
      * <p>The newest may never have been committed. It still holds only committed records, so it is taken if it is whole.
      * But a successor may have swept some of its objects. Then the generation before it counts, of which the latest
-     * leader's manifest is the committed one. No older generation is taken, as all uploads after it would be lost.
+     * leader's manifest is the committed one. No older generation is taken, as all uploads after it would be lost. For the
+     * same reason, a tier keeps the newest manifest if intact objects follow the one that is missing.
      */
     static CompletableFuture<RestoreManifestSelection> select(RestoreBucketLister bucket, List<Listed> keys) {
         Map<String, Long> sizes = new HashMap<>();
@@ -64,7 +65,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
                 break;
             }
             best = best.thenCompose(
-                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, sizes)));
+                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, sizes), keys));
         }
         return best;
     }
@@ -73,9 +74,11 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
         return chosen.filter(log -> log.missing().isEmpty()).isPresent();
     }
 
-    private CompletableFuture<RestoreManifestSelection> or(CompletableFuture<RestorableRemoteLog> other) {
+    private CompletableFuture<RestoreManifestSelection> or(
+            CompletableFuture<RestorableRemoteLog> other, List<Listed> keys) {
         return other.thenApply(found -> chosen.filter(log ->
-                                        log.missing().size() <= found.missing().size())
+                                        log.missing().size() <= found.missing().size()
+                                                || hasObjectsBeyond(log, found, keys))
                                 .isPresent()
                         ? this
                         : new RestoreManifestSelection(Optional.of(found), unreadable))
@@ -83,6 +86,16 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
                         ? completedFuture(new RestoreManifestSelection(
                                 chosen, Optional.of(FutureErrors.unwrap(failure).getMessage())))
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** The object that begins at the older log's end does not count, because it may be a failed attempt at the missing one. */
+    private static boolean hasObjectsBeyond(RestorableRemoteLog newer, RestorableRemoteLog older, List<Listed> keys) {
+        return !newer.pointer().extent().isBackup()
+                && older.laterObjects(keys).stream()
+                        .map(object -> nameOf(object.key()))
+                        .anyMatch(name -> name.leaderEpoch() == newer.leaderEpoch()
+                                && name.number() > older.pointer().extent().endOffset()
+                                && name.number() < newer.pointer().extent().endOffset());
     }
 
     private static CompletableFuture<RestorableRemoteLog> read(

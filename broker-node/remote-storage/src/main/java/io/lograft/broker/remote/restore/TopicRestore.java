@@ -14,6 +14,7 @@ import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreTopicResponse;
 import java.time.Instant;
@@ -51,6 +52,10 @@ public record TopicRestore(RestoreContext context) {
      */
     public CompletableFuture<RestoreTopicResponse> restore(
             String name, Optional<TopicId> id, String newName, NameConflict conflict) {
+        if (!newName.equals(name) && ReplacedNames.isReplaced(newName)) {
+            return CompletableFuture.failedFuture(
+                    new RequestFailedException(ErrorCode.INVALID_TOPIC_NAME, ReplacedNames.whyReserved(newName)));
+        }
         // This broker may not have heard of the deletion yet.
         return context.currentImage().thenCompose(before -> {
             TopicId chosen = before.topic(newName.isEmpty() ? name : newName)
@@ -90,7 +95,7 @@ public record TopicRestore(RestoreContext context) {
     }
 
     private static Optional<TopicImage> replacedBy(TopicImage restored, ClusterImage image) {
-        return image.topic(TopicNameExchange.nameOfReplaced(restored.name(), restored.id(), restored.incarnation()));
+        return image.topic(ReplacedNames.of(restored.name(), restored.id(), restored.incarnation()));
     }
 
     /** Ends a deleted topic's delay. {@code guarded} leads to the quorum, unless deletions are turned off. */

@@ -1,16 +1,15 @@
 package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectChain;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.runtime.ReverseObjectLister.Stored;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.RemoteExtent;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,20 +22,13 @@ import java.util.function.Predicate;
  * Rebuilds a partition's lost manifest (its list of objects in remote storage) from the objects themselves, working
  * backwards from the last uploaded offset.
  *
- * <p>Each upload begins where the last committed upload ended, but failed uploads may have left other objects behind.
- * So the predecessor of a committed object must end where that object begins. If several do, the one with the latest
- * leader epoch has the committed records.
+ * <p>{@link RemoteObjectChain} decides which objects count.
  *
  * <p>It holds one listing for each cluster, and one entry for each page. An instance runs one search, on one thread at a time.
  */
 final class LostManifestRebuilder {
     /** How many objects are opened for one step. Only failed uploads lie between the right ones. */
-    private static final int CANDIDATES_MAX = 64;
-
-    private static final Comparator<Stored> OLDEST_FIRST = Comparator.comparing(
-            Stored::name,
-            Comparator.comparingLong(RemoteObjectKeys.Name::number)
-                    .thenComparingLong(RemoteObjectKeys.Name::leaderEpoch));
+    private static final int CANDIDATES_MAX = 256;
 
     private final AsyncObjectStore store;
     private final RemoteObjectDownloader downloader;
@@ -46,7 +38,7 @@ final class LostManifestRebuilder {
     private final List<ReverseObjectLister> listers = new ArrayList<>();
 
     private final Map<Long, RemoteObject> pagesByEnd = new HashMap<>();
-    private final Deque<RemoteObject> found = new ArrayDeque<>();
+    private final RemoteObjectChain found;
 
     /** The offset of this cluster's first own object. No page of a former cluster counts beyond it. */
     private long inheritedEnd;
@@ -55,6 +47,7 @@ final class LostManifestRebuilder {
         this.store = store;
         this.downloader = new RemoteObjectDownloader(store);
         this.extent = extent;
+        this.found = new RemoteObjectChain(extent.endOffset());
         this.inheritedEnd = extent.endOffset();
     }
 
@@ -124,7 +117,7 @@ final class LostManifestRebuilder {
 
     private CompletableFuture<List<RemoteObject>> findBelow(long end, int openedCount) {
         if (end <= extent.startOffset()) {
-            return CompletableFuture.completedFuture(List.copyOf(found));
+            return CompletableFuture.completedFuture(found.entries());
         }
         return takeCandidateBelow(end).thenCompose(candidate -> {
             if (candidate.isEmpty() || openedCount == CANDIDATES_MAX) {
@@ -134,8 +127,8 @@ final class LostManifestRebuilder {
                                 + (end - 1) + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE));
             }
             return RemoteObjectDownloader.unlessLost(open(candidate.get()))
-                    .thenCompose(object -> object.filter(any -> any.nextOffset() == end)
-                            .map(this::take)
+                    .thenCompose(object -> object.filter(found::offer)
+                            .map(taken -> takePagesBefore())
                             .orElseGet(() -> findBelow(end, openedCount + 1)));
         });
     }
@@ -148,18 +141,17 @@ final class LostManifestRebuilder {
         }
         return ready.thenApply(all -> listers.stream()
                 .filter(lister -> lister.peek().isPresent())
-                .reduce(BinaryOperator.maxBy(
-                        Comparator.comparing(lister -> lister.peek().orElseThrow(), OLDEST_FIRST)))
+                .reduce(BinaryOperator.minBy(Comparator.comparing(
+                        lister -> lister.peek().orElseThrow().name(), RemoteObjectChain.LAST_FIRST)))
                 .map(ReverseObjectLister::take));
     }
 
-    /** Takes an object, and the pages before it. So the last entry of the manifest is no page. */
-    private CompletableFuture<List<RemoteObject>> take(RemoteObject entry) {
-        found.addFirst(entry);
-        while (pagesByEnd.containsKey(found.getFirst().baseOffset())) {
-            found.addFirst(pagesByEnd.remove(found.getFirst().baseOffset()));
+    /** Pages are taken only in front of an object, so the last entry of the manifest is no page. */
+    private CompletableFuture<List<RemoteObject>> takePagesBefore() {
+        while (pagesByEnd.containsKey(found.startOffset())) {
+            found.offer(pagesByEnd.remove(found.startOffset()));
         }
-        return findBelow(found.getFirst().baseOffset(), 0);
+        return findBelow(found.startOffset(), 0);
     }
 
     /** The time of the last upload keeps an object at least long enough. */

@@ -55,6 +55,7 @@ final class RemoteLogRuntime {
     /** The requests of the sweep's present step. */
     private int sweepRequestCount;
 
+    private Optional<RemoteUploadQueue.Begun> begun = Optional.empty();
     private boolean isStopped;
     private long warnAtMs = Long.MIN_VALUE;
     private Optional<FailureTrackingObjectStore.Incident> lastFailure = Optional.empty();
@@ -152,7 +153,8 @@ final class RemoteLogRuntime {
                     context.loop().clock().wallMs(),
                     deleted.filter(marker -> !marker.hasTail(partition.id().partition()))
                             .isPresent(),
-                    image.supports(Feature.NESTED_PAGES)));
+                    image.supports(Feature.NESTED_PAGES),
+                    image.supports(Feature.CONCURRENT_UPLOADS)));
             core.expiredBelow()
                     .ifPresent(offset -> partition
                             .replica()
@@ -218,7 +220,7 @@ final class RemoteLogRuntime {
             case RemoteLogEffect.FindObjects find -> findObjectsInTurn(find);
             case RemoteLogEffect.FindFirstObject find ->
                 findFirstObject(find).thenApply(RemoteLogEvent.FirstObjectFound::new);
-            case RemoteLogEffect.Upload upload -> uploads.add(partition, upload);
+            case RemoteLogEffect.Upload upload -> upload(upload);
             case RemoteLogEffect.FindOverdue find ->
                 context.image().get().supports(Feature.TRIMMED_OBJECTS)
                         ? uploads.add(find)
@@ -245,6 +247,20 @@ final class RemoteLogRuntime {
             case RemoteLogEffect.DeleteLeftovers delete ->
                 context.store().delete(delete.keys()).thenApply(done -> new RemoteLogEvent.LeftoversDeleted());
         };
+    }
+
+    /** Objects that the state machine has given up are not among those in front of its next upload. */
+    private CompletableFuture<RemoteLogEvent> upload(RemoteLogEffect.Upload upload) {
+        Optional<RemoteUploadQueue.Begun> before = begun.filter(
+                objects -> upload.previous().map(RemoteObject::key).equals(Optional.of(objects.lastKey())));
+        begun = Optional.empty();
+        return uploads.add(partition, upload, before)
+                .thenApplyAsync(
+                        outcome -> {
+                            begun = outcome.begun();
+                            return outcome.event();
+                        },
+                        context.loop());
     }
 
     private CompletableFuture<Void> storeManifest(RemoteLogEffect.StoreManifest store) {

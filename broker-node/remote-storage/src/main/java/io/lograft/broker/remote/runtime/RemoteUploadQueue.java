@@ -3,14 +3,18 @@ package io.lograft.broker.remote.runtime;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
+import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectBuilder;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.model.EpochStart;
 import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,19 +29,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteUploadQueue {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteUploadQueue.class);
+    private static final int ROUND_SECONDS_MAX = 5;
 
-    /** How many objects are in memory at a time. */
-    public static final int RUNNING_MAX = 4;
+    /**
+     * The objects of one partition that are on their way to the store.
+     *
+     * @param lastKey that of the newest
+     * @param producers the footer of the newest, which the next object continues
+     * @param stored completes when all of them are stored
+     */
+    record Begun(String lastKey, List<ProducerStates.Entry> producers, CompletableFuture<Void> stored) {}
 
-    private record Request(
-            Supplier<CompletableFuture<RemoteLogEvent>> transfer, CompletableFuture<RemoteLogEvent> result) {}
+    /** The result of an upload, with the objects that the next one has to follow. */
+    record Outcome(RemoteLogEvent event, Optional<Begun> begun) {}
 
     private final RemoteStorageContext context;
     private volatile RemoteLogScheduler.Settings settings;
     private final RemoteTransferRateLimiter rateLimiter;
 
-    /** Each partition has at most one request. */
-    private final Queue<Request> waiting = new ArrayDeque<>();
+    /** Each partition has at most one transfer here. A running one keeps its place until its object is stored or given up. */
+    private final Queue<Supplier<CompletableFuture<?>>> waiting = new ArrayDeque<>();
 
     private final AtomicLong heldBytes = new AtomicLong();
     private int runningCount;
@@ -56,11 +67,65 @@ public final class RemoteUploadQueue {
         rateLimiter.limitTo(bytesPerSecond);
     }
 
-    CompletableFuture<RemoteLogEvent> add(TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
-        return enqueue(() -> producersBefore(partition, upload)
-                .thenComposeAsync(producers -> read(partition, upload, producers), context.logReaders())
-                .thenCompose(finished ->
-                        store(finished, new RemoteLogEvent.Uploaded(finished.object(), finished.epochs()))));
+    /** Builds and stores an object. {@code before} are the objects in front of it that may not be stored yet. */
+    CompletableFuture<Outcome> add(
+            TieredLeaderPartition partition, RemoteLogEffect.Upload upload, Optional<Begun> before) {
+        CompletableFuture<Void> earlier =
+                before.map(Begun::stored).orElseGet(() -> CompletableFuture.completedFuture(null));
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        boolean mayContinue = upload.mayContinue() && isRoundQuick();
+        enqueue(() -> (earlier.isCompletedExceptionally() ? earlier : CompletableFuture.<Void>completedFuture(null))
+                        .thenCompose(none -> before.map(begun -> CompletableFuture.completedFuture(begun.producers()))
+                                .orElseGet(() -> producersBefore(partition, upload)))
+                        .thenComposeAsync(producers -> read(partition, upload, producers), context.logReaders())
+                        .thenCompose(finished -> {
+                            CompletableFuture<Void> own = store(finished);
+                            relay(
+                                    outcomeOf(upload, mayContinue, finished, CompletableFuture.allOf(earlier, own)),
+                                    outcome);
+                            return own;
+                        }))
+                .exceptionally(failure -> {
+                    outcome.completeExceptionally(failure);
+                    return null;
+                });
+        return outcome;
+    }
+
+    /** Where the rate limit or other partitions set the pace, uploading ahead would only delay the commit. */
+    private boolean isRoundQuick() {
+        RemoteLogLimits limits = settings.limits();
+        return waiting.size() < limits.uploadsMax()
+                && (long) limits.objectsPerManifest() * limits.objectBytes() / ROUND_SECONDS_MAX
+                        <= settings.uploadBytesPerSecond();
+    }
+
+    /** The result retains none of the object's batches, because it may wait for other objects. */
+    private CompletableFuture<Outcome> outcomeOf(
+            RemoteLogEffect.Upload upload,
+            boolean mayContinue,
+            RemoteObjectBuilder.Finished finished,
+            CompletableFuture<Void> stored) {
+        RemoteObject object = finished.object();
+        List<EpochStart> epochs = finished.epochs();
+        boolean continues = mayContinue
+                && object.sizeBytes() >= settings.limits().objectBytes()
+                && object.nextOffset() < upload.endOffset();
+        return continues
+                ? CompletableFuture.completedFuture(new Outcome(
+                        new RemoteLogEvent.UploadBegun(object, epochs),
+                        Optional.of(new Begun(object.key(), finished.producers(), stored))))
+                : stored.thenApply(all -> new Outcome(new RemoteLogEvent.Uploaded(object, epochs), Optional.empty()));
+    }
+
+    private static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
+        from.whenComplete((value, failure) -> {
+            if (failure == null) {
+                to.complete(value);
+            } else {
+                to.completeExceptionally(failure);
+            }
+        });
     }
 
     CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.FindOverdue find) {
@@ -72,27 +137,25 @@ public final class RemoteUploadQueue {
     CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.Trim trim) {
         return enqueue(() -> new RemoteObjectTrimmer(context.downloads(), trim.object())
                 .copyFrom(trim.fromOffset(), trim.key())
-                .thenCompose(finished -> store(finished, new RemoteLogEvent.Trimmed(finished.object()))));
+                .thenCompose(
+                        finished -> store(finished).thenApply(done -> new RemoteLogEvent.Trimmed(finished.object()))));
     }
 
-    private CompletableFuture<RemoteLogEvent> enqueue(Supplier<CompletableFuture<RemoteLogEvent>> transfer) {
-        Request request = new Request(transfer, new CompletableFuture<>());
-        waiting.add(request);
+    private <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> transfer) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        waiting.add(() -> {
+            relay(transfer.get(), result);
+            return result;
+        });
         startWaiting();
-        return request.result();
+        return result;
     }
 
     private void startWaiting() {
-        while (runningCount < RUNNING_MAX && !waiting.isEmpty()) {
-            Request request = waiting.remove();
+        while (runningCount < settings.limits().uploadsMax() && !waiting.isEmpty()) {
             runningCount++;
-            context.when(request.transfer().get(), (response, failure) -> {
+            context.when(waiting.remove().get(), (response, failure) -> {
                 runningCount--;
-                if (failure == null) {
-                    request.result().complete(response);
-                } else {
-                    request.result().completeExceptionally(failure);
-                }
                 startWaiting();
             });
         }
@@ -144,14 +207,13 @@ public final class RemoteUploadQueue {
         return CompletableFuture.completedFuture(draft.build(upload.key(), settings.producerExpiryMs()));
     }
 
-    private CompletableFuture<RemoteLogEvent> store(RemoteObjectBuilder.Finished finished, RemoteLogEvent result) {
+    private CompletableFuture<Void> store(RemoteObjectBuilder.Finished finished) {
         long bytes = finished.object().storedBytes();
         heldBytes.addAndGet(bytes);
         return CompletableFuture.supplyAsync(() -> rateLimiter.turn(bytes, context.loop()), context.loop())
                 .thenCompose(turn -> turn)
                 .thenCompose(due -> context.store().put(finished.object().key(), finished.parts()))
-                .whenComplete((done, failure) -> heldBytes.addAndGet(-bytes))
-                .thenApply(done -> result);
+                .whenComplete((done, failure) -> heldBytes.addAndGet(-bytes));
     }
 
     /** Returns the size of the objects that are built and not stored yet. Any thread may call it. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The sweeps of many partitions that are due together. */
 final class RemoteSweepQueueTest {
     private final TieredBroker clock = new TieredBroker();
-    private final RemoteSweepQueue queue = new RemoteSweepQueue(clock.loop(), RemoteLogLimits.withObjectBytes(1));
+    private final RemoteSweepQueue queue = new RemoteSweepQueue(clock.loop(), RemoteLogLimits.of(1, 4));
     private final List<Long> begunMs = new ArrayList<>();
 
     @Test

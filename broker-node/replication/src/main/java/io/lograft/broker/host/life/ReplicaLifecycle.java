@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * CHOOSING          the metadata assigns a directory              IDLE
  * OPENING           the log is open                               RUNNING
  *                   the disk is full                              WAITING_FOR_ROOM
- *                   the files cannot be used                      UNUSABLE
+ *                   the files cannot be used, or not yet          UNUSABLE
  *                   the directory has failed                      OFFLINE
  * WAITING_FOR_ROOM  the disk has room                             OPENING
  * UNUSABLE          a few seconds pass, or the metadata changes   OPENING
@@ -44,6 +44,10 @@ import java.util.stream.Stream;
  * HALTING           the replica refuses all work                  GIVEN_UP; the broker registers again
  * GIVEN_UP          the broker has a new epoch, and the replica   LEAVING
  *                     is neither in the ISR nor eligible
+ * RUNNING           it lacks descriptors or memory                SUSPENDING
+ * SUSPENDING        the replica refuses all work                  SUSPENDED; the broker registers again
+ * SUSPENDED         the broker has a new epoch                    REOPENING
+ * REOPENING         the replica has stopped                       OPENING, which recovers the log
  * (about to open)   its topic has another name now                MISNAMED, instead of OPENING
  * MISNAMED, RUNNING a new name is reserved for it                 RENAMING; also from KEPT_DAMAGED and OFFLINE
  * RENAMING          the files have the new name                   IDLE; a failure is handled as in OPENING
@@ -67,6 +71,9 @@ public final class ReplicaLifecycle {
         MOVING,
         HALTING,
         GIVEN_UP,
+        SUSPENDING,
+        SUSPENDED,
+        REOPENING,
         MISNAMED,
         RENAMING,
         LEAVING
@@ -87,6 +94,9 @@ public final class ReplicaLifecycle {
 
     /** Damage found while MOVING, to be handled once the replica runs again; null for none. */
     private ReplicaLifecycleEvent.Damaged deferredDamage;
+
+    /** An interruption that came before the replica counted as running; null for none. */
+    private ReplicaLifecycleEvent.Interrupted deferredInterruption;
 
     /** Damaged files that make way for an empty log; null for none. */
     private ReplicaLocation replaced;
@@ -114,6 +124,7 @@ public final class ReplicaLifecycle {
             case ReplicaLifecycleEvent.RoomFound room -> reopenFrom(State.WAITING_FOR_ROOM, effects);
             case ReplicaLifecycleEvent.RetryDue due -> retry(effects);
             case ReplicaLifecycleEvent.Damaged damaged -> damaged(damaged, effects);
+            case ReplicaLifecycleEvent.Interrupted interrupted -> suspend(interrupted, effects);
             case ReplicaLifecycleEvent.Halted halted -> halted(halted.brokerEpoch(), effects);
             case ReplicaLifecycleEvent.Stopped stopped -> stopped(effects);
             case ReplicaLifecycleEvent.Deleted deleted -> deleted(deleted.directory());
@@ -149,7 +160,8 @@ public final class ReplicaLifecycle {
             }
             case MISNAMED -> reopenFrom(State.MISNAMED, effects);
             case GIVEN_UP -> replaceOnceLossIsReported(effects);
-            case OPENING, MOVING, HALTING, RENAMING, LEAVING -> {} // The outcome comes first.
+            case SUSPENDED -> reopenUnderNewEpoch(effects);
+            case OPENING, MOVING, HALTING, SUSPENDING, REOPENING, RENAMING, LEAVING -> {} // The outcome comes first.
         }
     }
 
@@ -308,6 +320,10 @@ public final class ReplicaLifecycle {
             damaged(deferredDamage, effects);
             deferredDamage = null;
         }
+        if (deferredInterruption != null) {
+            suspend(deferredInterruption, effects);
+            deferredInterruption = null;
+        }
         configure(effects);
     }
 
@@ -322,7 +338,10 @@ public final class ReplicaLifecycle {
                         effects);
                 effects.add(new ReplicaLifecycleEffect.AwaitRoom(location));
             }
-            case UNUSABLE_FILES -> {
+            case SHORTAGE, UNUSABLE_FILES -> {
+                if (failed.blockedReason() == ReplicaLifecycleEvent.BlockedReason.SHORTAGE) {
+                    reportOnce(Level.WARNING, "its log is opened once that is possible: " + failed.message(), effects);
+                }
                 change(from, State.UNUSABLE);
                 idleFiles.put(
                         location.directory(),
@@ -380,9 +399,39 @@ public final class ReplicaLifecycle {
     }
 
     private void halted(long brokerEpoch, List<ReplicaLifecycleEffect> effects) {
-        change(State.HALTING, State.GIVEN_UP);
+        if (state == State.SUSPENDING) {
+            state = State.SUSPENDED;
+        } else {
+            change(State.HALTING, State.GIVEN_UP);
+        }
         givenUpInEpoch = brokerEpoch;
         effects.add(new ReplicaLifecycleEffect.RegisterAgain());
+    }
+
+    /** Halts a replica whose log may be half changed in memory. Its files lack nothing, so it is not reported as lost. */
+    private void suspend(ReplicaLifecycleEvent.Interrupted interrupted, List<ReplicaLifecycleEffect> effects) {
+        if (state == State.OPENING || state == State.MOVING) {
+            deferredInterruption = interrupted;
+        }
+        if (state == State.RUNNING && location.id().equals(interrupted.id())) {
+            state = State.SUSPENDING;
+            reportOnce(
+                    Level.WARNING, "this replica stops until it can open its files: " + interrupted.message(), effects);
+            effects.add(new ReplicaLifecycleEffect.Halt(location, interrupted.message()));
+        }
+    }
+
+    /** The new broker epoch has ended the replica's leadership, and what its leader knew of it, as a restart would. */
+    private void reopenUnderNewEpoch(List<ReplicaLifecycleEffect> effects) {
+        if (isDisplaced()) {
+            leave(effects);
+            return;
+        }
+        PartitionLeaderAndIsr now = wanted.spec().configuration();
+        if (now.selfBrokerEpoch() > givenUpInEpoch && now.isCurrentIncarnation()) {
+            state = State.REOPENING;
+            effects.add(new ReplicaLifecycleEffect.Stop(location));
+        }
     }
 
     /**
@@ -412,6 +461,10 @@ public final class ReplicaLifecycle {
     }
 
     private void stopped(List<ReplicaLifecycleEffect> effects) {
+        if (state == State.REOPENING) {
+            reopenFrom(State.REOPENING, effects);
+            return;
+        }
         change(State.LEAVING, State.IDLE);
         delete(location, effects);
         becomeIdle();
@@ -422,6 +475,7 @@ public final class ReplicaLifecycle {
         location = null;
         isDropped = false;
         deferredDamage = null;
+        deferredInterruption = null;
     }
 
     /**
@@ -559,7 +613,7 @@ public final class ReplicaLifecycle {
      */
     public boolean allowsCleanStopOf(DirectoryId directory) {
         boolean isUnsound = switch (state) {
-            case KEPT_DAMAGED, HALTING, GIVEN_UP, LEAVING ->
+            case KEPT_DAMAGED, HALTING, GIVEN_UP, SUSPENDING, SUSPENDED, REOPENING, LEAVING ->
                 location.directory().equals(directory);
             case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING, MISNAMED, RENAMING ->
                 false;

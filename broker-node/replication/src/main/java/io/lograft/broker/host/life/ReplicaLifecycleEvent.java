@@ -46,6 +46,7 @@ public sealed interface ReplicaLifecycleEvent {
     /** The reason why a log was not opened. */
     enum BlockedReason {
         NO_ROOM,
+        SHORTAGE,
         UNUSABLE_FILES,
         FILES_OF_ANOTHER_TOPIC,
         FAILED_DIRECTORY
@@ -65,6 +66,9 @@ public sealed interface ReplicaLifecycleEvent {
      */
     record Damaged(PartitionId id, String message, boolean isPartlyReadable, boolean hasLiveCompleteCopy)
             implements ReplicaLifecycleEvent {}
+
+    /** An operation on the replica's files was cut short for lack of descriptors or memory. */
+    record Interrupted(PartitionId id, String message) implements ReplicaLifecycleEvent {}
 
     /**
      * The outcome of {@link ReplicaLifecycleEffect.Halt}, with the newest broker epoch under which the replica may have

@@ -1,24 +1,25 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.log.config.DeletionHold;
+import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.log.retention.DeletionDelayTracker;
 import java.util.function.LongSupplier;
 
 /**
- * Applies a mirror's {@link DeletionHold} to the retention of a partition. It comes before the hold of queues, so that
+ * Applies a mirror's {@link MirrorHoldConfig} to the retention of a partition. It comes before the hold of queues, so that
  * those write no dead letters for records that stay. Thread-safe.
  */
 final class MirrorRetentionHold implements RetentionHold {
     private final LongSupplier nowMs;
     private final DeletionDelayTracker delayed = new DeletionDelayTracker();
     private volatile RetentionHold next = RetentionHold.NONE;
-    private DeletionHold config = DeletionHold.NONE;
+    private volatile long releasedBelow;
+    private MirrorHoldConfig config = MirrorHoldConfig.NONE;
 
     MirrorRetentionHold(LongSupplier nowMs) {
         this.nowMs = nowMs;
     }
 
-    synchronized void configure(DeletionHold newer) {
+    synchronized void configure(MirrorHoldConfig newer) {
         config = newer;
     }
 
@@ -34,7 +35,14 @@ final class MirrorRetentionHold implements RetentionHold {
 
     @Override
     public void expiredBelow(long offset) {
-        next.expiredBelow(release(offset));
+        releasedBelow = release(offset);
+        next.expiredBelow(releasedBelow);
+    }
+
+    /** Returns the first expired record that the next hold keeps, or {@code Long.MAX_VALUE} if retention does not wait for it. */
+    long awaitedFromNext() {
+        long heldFrom = next.heldFrom();
+        return heldFrom < releasedBelow ? heldFrom : Long.MAX_VALUE;
     }
 
     private synchronized long release(long expiredBelow) {
@@ -44,7 +52,7 @@ final class MirrorRetentionHold implements RetentionHold {
         return Math.min(expiredBelow, ownHeldFrom());
     }
 
-    private synchronized long ownHeldFrom() {
+    synchronized long ownHeldFrom() {
         return config.isActive() ? Math.max(config.fromOffset(), delayed.dueBelow()) : Long.MAX_VALUE;
     }
 }

@@ -61,9 +61,14 @@ public record ReplicaDependencies(
         /** Reports that one replica's files are corrupt or unusable, while the rest of the directory is intact. */
         void damaged(PartitionId partition, TopicPartition name, IOException damage);
 
-        /** Reports a failed file operation as a damaged replica or a failed directory, depending on its cause. */
+        /** Reports that a shortage has cut an operation short, so that the replica has to be opened again. Its files are sound. */
+        default void interrupted(PartitionId partition, TopicPartition name, IOException shortage) {}
+
+        /** Reports a failed file operation as an interrupted or damaged replica, or as a failed directory, depending on its cause. */
         default void report(PartitionId partition, TopicPartition name, IOException failure) {
-            if (isOfOneReplica(failure)) {
+            if (DiskFault.of(failure) == DiskFault.SHORTAGE) {
+                interrupted(partition, name, failure);
+            } else if (isOfOneReplica(failure)) {
                 damaged(partition, name, failure);
             } else {
                 failed(name.toString(), failure);
@@ -86,7 +91,8 @@ public record ReplicaDependencies(
 
         /** Returns true if the failure affects only one replica, not the whole directory. */
         static boolean isOfOneReplica(IOException failure) {
-            return failure instanceof CorruptLogException || DiskFault.of(failure) == DiskFault.FILE;
+            DiskFault fault = DiskFault.of(failure);
+            return fault == DiskFault.FILE || (failure instanceof CorruptLogException && fault != DiskFault.SHORTAGE);
         }
     }
 }

@@ -1,11 +1,13 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,11 @@ public final class ReplicaFileMaintenance {
         return backlogMs > ofChecks.durationMs()
                 ? new RetentionDelay(backlogMs, "the disk deletes segments too slowly")
                 : ofChecks;
+    }
+
+    /** Returns what delays the partition's deletions, if this replica leads. Any thread. */
+    public List<DeletionHold> deletionHolds() {
+        return retention.holds();
     }
 
     /** Applies retention, expires producers and rolls an old segment. Loop only. */

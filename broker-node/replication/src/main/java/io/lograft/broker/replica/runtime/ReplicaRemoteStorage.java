@@ -3,6 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.AppendResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
@@ -24,6 +25,7 @@ import io.lograft.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,7 +189,7 @@ public final class ReplicaRemoteStorage {
         } else if (pendingLeadership != null && (isOverdue || !spec.span().hasRecords())) {
             leadWithoutStore(pendingLeadership.leaderEpoch());
         }
-        if (pausedStartOffset > 0 && !cleanup.isPaused()) {
+        if (pausedStartOffset > 0 && cleanup.allows(Deletion.BY_AGE)) {
             advanceStart(pausedStartOffset);
             pausedStartOffset = 0;
         }
@@ -225,7 +227,7 @@ public final class ReplicaRemoteStorage {
         if (isStopped || !replica.isLeader()) {
             return;
         }
-        if (cleanup.isPaused()) {
+        if (!cleanup.allows(Deletion.BY_AGE)) {
             pausedStartOffset = Math.max(pausedStartOffset, offset);
         } else if (spec.isTiered(cleanup)) {
             wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, replica.highWatermark()));
@@ -276,14 +278,26 @@ public final class ReplicaRemoteStorage {
         } else if (nowMs >= deletion.deadlineMs()) {
             deletion.callback()
                     .accept(PendingProduceAndDeleteTracker.refusedDeletion(
-                            ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
-                            "the start " + deletion.beforeOffset() + " was not recorded in remote storage in time"
-                                    + (spec.restoreHold().holdMs() > 0 && deletion.beforeOffset() > spec.endOffset()
-                                            ? "; the records before it are uploaded first, unless remote.restore.hold.ms is 0"
-                                            : "")));
+                            ErrorCode.REMOTE_STORAGE_UNAVAILABLE, whyUnfinished(deletion.beforeOffset())));
         } else {
             deletions.add(deletion);
         }
+    }
+
+    /** Uploads end where the oldest open transaction begins, so the store is not always the cause. */
+    private String whyUnfinished(long beforeOffset) {
+        String late = "the start " + beforeOffset + " was not recorded in remote storage in time";
+        if (spec.restoreHold().holdMs() == 0 || beforeOffset <= spec.endOffset()) {
+            return late;
+        }
+        String rule = "the records before it are uploaded first, unless remote.restore.hold.ms is 0";
+        return partition.log().openTransactions().stream()
+                .filter(open -> open.openOffset() < beforeOffset)
+                .min(Comparator.comparingLong(PartitionProducerStatus::openOffset))
+                .map(open -> "the start " + beforeOffset + " waits for the open transaction of producer "
+                        + open.producerId() + " at offset " + open.openOffset()
+                        + ", which \"lograft transaction list\" shows; " + rule)
+                .orElse(late + "; " + rule);
     }
 
     private void deletedLocally(WaitingDeletion deletion, ReplicaEffect.CompleteDeletion done) {

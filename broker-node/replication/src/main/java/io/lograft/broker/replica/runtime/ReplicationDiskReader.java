@@ -3,6 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
@@ -104,7 +105,7 @@ final class ReplicationDiskReader {
     }
 
     private void failed(ReplicaEffect.AppendTo append, IOException failed) {
-        if (ReplicaDependencies.StorageFailures.isOfOneReplica(failed)) {
+        if (ReplicaDependencies.StorageFailures.isOfOneReplica(failed) || DiskFault.of(failed) == DiskFault.SHORTAGE) {
             partition.readFailed(failed);
             notSent(append);
             // By the retry, the damage may be repaired, or there may be a placeholder for it.

@@ -2,12 +2,17 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.Deletion;
+import io.lograft.broker.log.config.DeletionGate;
+import io.lograft.broker.log.config.DeletionHold;
+import io.lograft.broker.log.config.DeletionHold.Reason;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -37,6 +42,14 @@ final class RetentionEnforcer {
 
     /** Set by any thread. */
     volatile SavedPoint savedPoint = new SavedPoint(-1, RestorePointNeeds.ALL);
+
+    /** The leader's holds as of the last tick. Read by any thread. */
+    private volatile List<DeletionHold> holds = List.of();
+
+    /** The partition's first offset at the last tick, and when it has last moved. */
+    private long firstOffset = Long.MAX_VALUE;
+
+    private long startMovedMs;
 
     private final UploadWait ageWait = new UploadWait();
     private final UploadWait sizeWait = new UploadWait();
@@ -118,6 +131,46 @@ final class RetentionEnforcer {
                             replica.isLeader() ? deletableBelow(replica, log) : 0,
                             partition.loop().clock().wallMs()));
         }
+        holds = replica.isLeader() ? presentHolds(log, nowMs) : List.of();
+    }
+
+    /** Returns the holds that do not wait for retention to become due. */
+    private DeletionGate standingGate() {
+        return config.gate()
+                .with(
+                        Reason.UNREAD,
+                        restorePoint().unreadFrom(),
+                        remote.restoreHold().unreadUntilMs());
+    }
+
+    /** Returns all holds, apart from those that begin behind the last record. */
+    private List<DeletionHold> presentHolds(PartitionLog log, long nowMs) {
+        long wallMs = partition.loop().clock().wallMs();
+        startMovedMs = log.firstOffset() > firstOffset ? wallMs : startMovedMs;
+        firstOffset = log.firstOffset();
+        DeletionGate gate =
+                standingGate().with(Reason.MIRROR, hold.ownHeldFrom(), 0).with(Reason.QUEUE, hold.awaitedFromNext(), 0);
+        long uploadWaitMs = Math.max(ageWait.leftMs(nowMs), sizeWait.leftMs(nowMs));
+        if (uploadWaitMs > 0) {
+            gate = gate.with(Reason.UPLOAD, Math.max(remote.endOffset(), firstOffset), wallMs + uploadWaitMs);
+        }
+        long pointEndMs = startMovedMs + remote.restoreHold().holdMs();
+        if (startMovedMs > 0 && wallMs < pointEndMs && restorePoint().startOffset() < firstOffset) {
+            gate = gate.with(Reason.RESTORE_POINT, restorePoint().startOffset(), pointEndMs);
+        }
+        if (config.compacts() && log.peerCompaction().holdsTombstones()) {
+            gate = gate.with(Reason.REPLICAS);
+        }
+        return gate.holds().isEmpty()
+                ? List.of()
+                : gate.holds().stream()
+                        .filter(each -> each.fromOffset() < log.logEndOffset())
+                        .toList();
+    }
+
+    /** Returns what delays the partition's deletions, if this replica leads. Any thread. */
+    List<DeletionHold> holds() {
+        return holds;
     }
 
     /** Returns for how long retention has not been applied. That is about a second if all is well. Any thread. */
@@ -128,7 +181,7 @@ final class RetentionEnforcer {
 
     /** Returns how long records stay on the brokers, or -1 if they do not expire there. */
     private static long localRetentionMs(CleanupConfig cleanup, RemoteLogConfigAndRange uploaded) {
-        if (cleanup.isPaused()) {
+        if (!cleanup.allows(Deletion.BY_AGE)) {
             return -1;
         }
         long wholeMs = cleanup.deletes() ? cleanup.retention().ms() : -1;
@@ -150,7 +203,8 @@ final class RetentionEnforcer {
     private void advanceLogStart(PartitionReplica replica, PartitionLog log, long nowMs) {
         nextCheckMs = nowMs + schedule.intervalMs();
         boolean isTiered = remote.isTiered(config);
-        if (config.isPaused() || (isTiered ? config.compacts() : !config.deletes())) {
+        boolean isAllHeld = !config.allows(Deletion.BY_AGE) && !config.allows(Deletion.BY_SIZE);
+        if (isAllHeld || (isTiered ? config.compacts() : !config.deletes())) {
             if (!isTiered) {
                 hold.expiredBelow(0);
             }
@@ -168,12 +222,15 @@ final class RetentionEnforcer {
     }
 
     private long releasedStart(PartitionLog log, long highWatermark, OptionalLong wallMs) {
-        // Retention by size protects the disk, so it waits for no reader of a restored topic, and little for uploads.
+        // Retention by size protects the disk, so it waits only a little for uploads.
         long holdMs = remote.restoreHold().holdMs();
-        long old = logStart(
-                log, config.retention(), Math.min(highWatermark, restorePoint().unreadFrom()), wallMs);
-        long surplus =
-                RetentionPolicy.logStart(log.retained(), config.retention(), highWatermark, OptionalLong.empty());
+        DeletionGate gate = standingGate();
+        long old = logStart(log, config.retention(), Math.min(highWatermark, gate.heldFrom(Deletion.BY_AGE)), wallMs);
+        long surplus = RetentionPolicy.logStart(
+                log.retained(),
+                config.retention(),
+                Math.min(highWatermark, gate.heldFrom(Deletion.BY_SIZE)),
+                OptionalLong.empty());
         long expired = Math.max(
                 onceUploaded(log, old, ageWait, holdMs),
                 onceUploaded(log, surplus, sizeWait, Math.min(holdMs, RestoreHoldConfig.SIZE_WAIT_MS)));

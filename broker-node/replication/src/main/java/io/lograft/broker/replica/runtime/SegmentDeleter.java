@@ -51,7 +51,7 @@ final class SegmentDeleter {
             partition.loop().execute(this::deleted);
         } catch (IOException failed) {
             partition.loop().execute(() -> {
-                if (DiskFault.of(failed) == DiskFault.FILE) {
+                if (DiskFault.of(failed) == DiskFault.FILE || DiskFault.of(failed) == DiskFault.SHORTAGE) {
                     // No record depends on it; it is tried again when the log is opened.
                     LOG.warn(
                             "{}: cannot remove the files of a deleted segment: {}",

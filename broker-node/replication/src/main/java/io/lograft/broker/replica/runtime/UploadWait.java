@@ -4,6 +4,7 @@ package io.lograft.broker.replica.runtime;
 final class UploadWait {
     private long awaitedEnd;
     private long sinceMs;
+    private long endMs;
 
     /** Returns how much longer a deletion below {@code wantedEnd} must wait, or 0. The first call begins the wait. */
     long remainingMs(long wantedEnd, long uploadedEnd, long limitMs, long nowMs) {
@@ -15,12 +16,18 @@ final class UploadWait {
             awaitedEnd = wantedEnd;
             sinceMs = nowMs;
         }
+        endMs = sinceMs + limitMs;
         return Math.max(0, limitMs - (nowMs - sinceMs));
     }
 
     /** Returns the offset below which records wait for their upload, or 0. */
     long awaitedEnd() {
         return awaitedEnd;
+    }
+
+    /** Returns for how long the deletion still waits at most, or 0. */
+    long leftMs(long nowMs) {
+        return awaitedEnd == 0 ? 0 : Math.max(0, endMs - nowMs);
     }
 
     void reset() {

@@ -21,6 +21,7 @@ import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ReplacedNames;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -122,8 +123,9 @@ public final class TopicPolicyGuard {
         TopicPolicy policy = policy(image);
         SortedMap<String, List<Violation>> found = new TreeMap<>();
         for (TopicImage topic : image.topics()) {
-            if (!topic.internal() && policy.appliesTo(topic.name())) {
-                found.put(topic.name(), ofTopic(image, topic.name(), topic.ownSettings(), shape(topic), policy));
+            String name = ReplacedNames.formerName(topic.name());
+            if (!topic.internal() && policy.appliesTo(name)) {
+                found.put(topic.name(), ofTopic(image, name, topic.ownSettings(), shape(topic), policy));
             }
         }
         found.values().removeIf(List::isEmpty);
@@ -149,6 +151,13 @@ public final class TopicPolicyGuard {
             ClusterImage image, MetadataCommand.CreateTopic create, Shape shape) {
         TopicPolicy policy = policy(image);
         String name = create.name();
+        if (ReplacedNames.isReplaced(name)) {
+            return Optional.of(
+                    image.topic(name).isPresent()
+                            ? exists(name)
+                            : MetadataCommandReply.refused(
+                                    ErrorCode.INVALID_TOPIC_NAME, ReplacedNames.whyReserved(name)));
+        }
         if (!policy.appliesTo(name)
                 || TopicNameAndConfigValidator.checkName(name).isPresent()
                 || !areValid(image, create.configs())) {
@@ -204,7 +213,7 @@ public final class TopicPolicyGuard {
     private Optional<MetadataCommandReply> ofChange(
             ClusterImage image, TopicImage topic, Function<TopicPolicy, Stream<Violation>> change) {
         TopicPolicy policy = policy(image);
-        return !topic.internal() && policy.appliesTo(topic.name())
+        return !topic.internal() && policy.appliesTo(ReplacedNames.formerName(topic.name()))
                 ? reply(topic.name(), change.apply(policy).toList())
                 : Optional.empty();
     }

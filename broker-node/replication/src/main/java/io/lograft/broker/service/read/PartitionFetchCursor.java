@@ -70,6 +70,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
     /** Collected during one read, which may span segments. */
     private AbortedBatches aborted = AbortedBatches.NONE;
 
+    private boolean wasBatchTooLarge;
+
     private Optional<FetchDecision.Refused> refusal = Optional.empty();
     private Optional<OffsetLookupResult.Found> divergence = Optional.empty();
 
@@ -167,6 +169,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
         SegmentReadCache.Loan memory = loan.ofCache;
         LogReadSizeLimit size = new LogReadSizeLimit(bytesMax, hardBytesMax);
         aborted = AbortedBatches.NONE;
+        wasBatchTooLarge = false;
         try {
             LogReadResult read = style == FetchStartPosition.Style.STREAM
                     ? readSegment(offset, size, memory)
@@ -179,6 +182,12 @@ public final class PartitionFetchCursor implements AutoCloseable {
             }
             switch (read) {
                 case LogReadResult.Batches batches -> {
+                    wasBatchTooLarge = batches.sizeBytes() > hardBytesMax
+                            || (batches.sizeBytes() == 0
+                                    && batches.nextOffset() == offset
+                                    && offset < limit()
+                                    && phase == Phase.READING
+                                    && !isWaitingForDisk());
                     if (batches.sizeBytes() <= hardBytesMax) {
                         offset = batches.nextOffset();
                         return new Batches(batches.slices(), batches.sizeBytes(), aborted);
@@ -198,6 +207,11 @@ public final class PartitionFetchCursor implements AutoCloseable {
             }
         }
         return Batches.NONE;
+    }
+
+    /** Returns true if the last {@link #read} has left out its first batch, because that exceeds the hard limit. */
+    public boolean wasBatchTooLarge() {
+        return wasBatchTooLarge;
     }
 
     private LogReadResult readSegment(long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)

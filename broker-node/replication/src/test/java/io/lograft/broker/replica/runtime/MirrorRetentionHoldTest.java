@@ -2,7 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.config.DeletionHold;
+import io.lograft.broker.log.config.MirrorHoldConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ final class MirrorRetentionHoldTest {
 
     @Test
     void noRecordIsHeldForLongerThanTheDelayOrMuchShorter() {
-        hold.configure(new DeletionHold(0, DELAY_MS));
+        hold.configure(new MirrorHoldConfig(0, DELAY_MS));
         for (nowMs = 1; nowMs < 10 * DELAY_MS; nowMs++) {
             // One record expires in each millisecond.
             hold.expiredBelow(nowMs);
@@ -37,9 +37,9 @@ final class MirrorRetentionHoldTest {
                 heard.add(offset);
             }
         });
-        hold.configure(new DeletionHold(5, DELAY_MS));
+        hold.configure(new MirrorHoldConfig(5, DELAY_MS));
         hold.expiredBelow(9);
-        hold.configure(DeletionHold.NONE);
+        hold.configure(MirrorHoldConfig.NONE);
         hold.expiredBelow(9);
 
         assertThat(heard).containsExactly(5L, 9L);

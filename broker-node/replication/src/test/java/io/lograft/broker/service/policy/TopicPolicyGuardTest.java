@@ -38,6 +38,32 @@ final class TopicPolicyGuardTest {
             new TopicAdminService(controller, ConfiguredTopicDefaults.STANDARD, world::image);
     private final TopicPolicyGuard guard = TopicPolicyGuard.unconfigured();
 
+    @Test
+    void noClientCanCreateATopicThatLooksReplaced() {
+        assertThat(topics.create("orders-replaced-00000000-1", 1, 1, Map.of(), false)
+                        .join()
+                        .error())
+                .isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
+        assertThat(topics.create("orders-replaced-1", 1, 1, Map.of(), false)
+                        .join()
+                        .isOk())
+                .isTrue();
+    }
+
+    @Test
+    void anAutomaticTopicHasThePartitionsOfTheDeletedOneThatCanBeRestored() {
+        topics.create("tiered", 6, 1, Map.of("remote.storage.enable", "true"), false)
+                .join();
+        topics.create("plain", 6, 1, Map.of(), false).join();
+        for (String name : List.of("tiered", "plain")) {
+            topics.delete(name, Optional.empty()).join();
+            topics.createAutomatically(name).join();
+        }
+
+        assertThat(world.image().topic("tiered").orElseThrow().partitions()).hasSize(6);
+        assertThat(world.image().topic("plain").orElseThrow().partitions()).hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             name.pattern;   shop\\..+;                     shop;   1; 3; ;                               the name shop

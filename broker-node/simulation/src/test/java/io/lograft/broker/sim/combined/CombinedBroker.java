@@ -39,7 +39,6 @@ import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
-import io.lograft.broker.remote.runtime.RemoteUploadQueue;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -175,7 +174,7 @@ final class CombinedBroker {
                 member.registry(),
                 store,
                 remoteLoop,
-                process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
+                process.threads().workers("upload-read", 4),
                 run.world()::nextLong);
         RemoteLogScheduler logs =
                 new RemoteLogScheduler(context, run.remoteSettings(), partition -> StateMachineInterceptor.none());

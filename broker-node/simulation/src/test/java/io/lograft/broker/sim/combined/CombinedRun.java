@@ -47,7 +47,8 @@ final class CombinedRun {
                         mistake.needsLaggingResults() ? UNFILLED_OBJECT_BYTES : world.between(1_500, 6_000),
                         world.between(2, 6),
                         world.between(200, 3_000),
-                        world.between(3_000, 10_000)),
+                        world.between(3_000, 10_000),
+                        4),
                 Long.MAX_VALUE,
                 world.between(4_000, 15_000),
                 86_400_000);

@@ -4,10 +4,10 @@ import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
-import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -228,7 +228,7 @@ final class Ledger {
         }
         before.topic(restored.name())
                 .filter(holder -> now.topic(holder.id())
-                        .filter(TopicNameExchange::isReplaced)
+                        .filter(topic -> ReplacedNames.isReplaced(topic.name()))
                         .isEmpty())
                 .ifPresent(holder ->
                         run.fail(Invariant.DELETION_LOSES_NOTHING, "the restore has taken " + holder.toRecord()));

@@ -1,8 +1,10 @@
 package io.lograft.broker.sim.damage;
 
 import static io.lograft.broker.sim.damage.HealingWait.unless;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.sim.SimMachine;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.SimWorkload;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -50,11 +52,36 @@ final class CrashRun {
         });
     }
 
+    /** Lets brokers run out of file descriptors instead. That must end no process, and lose no replica. */
+    void runWithShortages() {
+        TracedLog.during(world, () -> {
+            begin();
+            for (int round = 0; round < ROUNDS; round++) {
+                writers.resume();
+                cluster.pass(world.between(500, 2_000));
+                List<SimProcess> processes = cluster.machines().machines().stream()
+                        .map(SimMachine::process)
+                        .toList();
+                List<ObservedDisk> lacking = cluster.disks().stream()
+                        .filter(disk -> world.chance(0.5))
+                        .toList();
+                lacking.forEach(disk -> disk.files().lackDescriptors(true));
+                cluster.pass(world.between(100, 15_000));
+                lacking.forEach(disk -> disk.files().lackDescriptors(false));
+                healing.awaitWhole();
+                cluster.pass(1_000);
+                healing.verifyAtRest();
+                assertThat(processes).allMatch(SimProcess::isAlive);
+            }
+            return world.digest();
+        });
+    }
+
     String lastEvents() {
         return world.lastEvents();
     }
 
-    private void runThrough() {
+    private void begin() {
         if (world.chance(0.5)) {
             // A journal mends the newest batches, but has only the small ones.
             cluster.machines().turnOffJournals();
@@ -66,6 +93,10 @@ final class CrashRun {
                         () -> cluster.machines().alterTopic(Map.of("flush.mode", DurabilityDefaults.text(mode))));
         mistake.plantIn(cluster);
         reader.poll();
+    }
+
+    private void runThrough() {
+        begin();
         for (int round = 0; round < ROUNDS; round++) {
             writers.resume();
             cluster.pass(2_000);

@@ -1,9 +1,14 @@
 package io.lograft.broker.sim.damage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lograft.broker.sim.SimWorkload;
 import io.lograft.broker.sim.world.PlantedMistakes;
+import io.lograft.broker.sim.world.TracedLog;
 import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,6 +30,25 @@ class CrashSimulationTest {
                         workload + " seed " + seed + ": " + failure + "\n" + run.lastEvents(), failure);
             }
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
+    @Tag("seeded")
+    @Tag("slow")
+    void aLackOfDescriptorsIsNeitherDamageNorAFailedDisk(SimWorkload workload) {
+        List<String> logged = new ArrayList<>();
+        for (long seed : TestSeeds.of(TestSize.of(1, 30)).toArray()) {
+            CrashRun run = new CrashRun(seed, workload, ElectionMistake.NONE);
+            try {
+                logged.addAll(TracedLog.warningsOf(run::runWithShortages));
+            } catch (RuntimeException failure) {
+                throw new AssertionError(
+                        workload + " seed " + seed + ": " + failure + "\n" + run.lastEvents(), failure);
+            }
+            assertThat(logged).as("the errors of seed %d", seed).noneMatch(line -> line.startsWith("ERROR"));
+        }
+        assertThat(logged).anyMatch(line -> line.contains("stops until it can open its files"));
     }
 
     @ParameterizedTest

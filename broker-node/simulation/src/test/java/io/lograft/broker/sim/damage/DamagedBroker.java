@@ -9,7 +9,6 @@ import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
-import io.lograft.broker.remote.runtime.RemoteUploadQueue;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -39,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 final class DamagedBroker {
     private static final long CACHE_BYTES = 4 << 20;
     private static final RemoteLogScheduler.Settings UPLOADS = new RemoteLogScheduler.Settings(
-            new RemoteLogLimits(3_000, 4, 1_000, 10_000), Long.MAX_VALUE, 0, 86_400_000);
+            new RemoteLogLimits(3_000, 4, 1_000, 10_000, 4), Long.MAX_VALUE, 0, 86_400_000);
 
     private final DamagedCluster cluster;
     private final SimProcess process;
@@ -81,7 +80,7 @@ final class DamagedBroker {
                 process.member().registry(),
                 store,
                 loop,
-                process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
+                process.threads().workers("upload-read", 4),
                 world::nextLong);
         RemoteLogScheduler uploads =
                 new RemoteLogScheduler(context, UPLOADS, partition -> StateMachineInterceptor.none());

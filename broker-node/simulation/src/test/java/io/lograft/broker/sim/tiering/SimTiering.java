@@ -8,7 +8,6 @@ import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
-import io.lograft.broker.remote.runtime.RemoteUploadQueue;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
@@ -50,7 +49,8 @@ public final class SimTiering {
                         world.between(600, 4_000),
                         world.between(2, 6),
                         world.between(200, 3_000),
-                        world.between(3_000, 10_000)),
+                        world.between(3_000, 10_000),
+                        4),
                 world.chance(0.2) ? world.between(20_000, 60_000) : Long.MAX_VALUE,
                 world.between(0, 8_000),
                 86_400_000);
@@ -92,7 +92,7 @@ public final class SimTiering {
                 process.member().registry(),
                 calls,
                 loop,
-                process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
+                process.threads().workers("upload-read", 4),
                 world::nextLong);
         RemoteLogScheduler uploads = new RemoteLogScheduler(
                 context, settings, partition -> new TieringMistakes(cluster, process, partition));

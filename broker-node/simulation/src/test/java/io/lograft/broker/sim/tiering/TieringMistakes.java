@@ -115,7 +115,8 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
                 look.topic(),
                 look.wallMs(),
                 look.isTailPending(),
-                look.mayNestPages());
+                look.mayNestPages(),
+                look.mayUploadAhead());
     }
 
     @Override

@@ -5,6 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -13,6 +15,7 @@ import org.slf4j.helpers.MessageFormatter;
 /** Puts the log lines of simulated brokers into their world's trace instead of the console. */
 public final class TracedLog extends TurboFilter {
     private static final ScopedValue<SimWorld> WORLD = ScopedValue.newInstance();
+    private static final ScopedValue<List<String>> WARNINGS = ScopedValue.newInstance();
 
     static {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new TracedLog());
@@ -20,6 +23,13 @@ public final class TracedLog extends TurboFilter {
 
     public static <T> T during(SimWorld world, Supplier<T> run) {
         return ScopedValue.where(WORLD, world).call(run::get);
+    }
+
+    /** Returns the warnings and errors that simulated brokers log during the run, each with its level in front. */
+    public static List<String> warningsOf(Runnable run) {
+        List<String> lines = new ArrayList<>();
+        ScopedValue.where(WARNINGS, lines).run(run);
+        return lines;
     }
 
     @Override
@@ -31,6 +41,9 @@ public final class TracedLog extends TurboFilter {
         if (format == null) {
             // A logger is only asked whether its level is enabled.
             return FilterReply.DENY;
+        }
+        if (WARNINGS.isBound() && level.isGreaterOrEqual(Level.WARN)) {
+            WARNINGS.get().add(level + " " + MessageFormatter.basicArrayFormat(format, values));
         }
         WORLD.get().trace(() -> level + " " + MessageFormatter.basicArrayFormat(format, values));
         return FilterReply.DENY;
