@@ -12,6 +12,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.time.Instant;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
@@ -42,6 +44,8 @@ class PurityTest {
                     // Java parses properties only from a reader, which here is one over a string.
                     .or(JavaClass.Predicates.belongToAnyOf(
                             StringReader.class, IOException.class, UncheckedIOException.class))
+                    // DeletionHold prints a time, and ResourceShortage reads the reason of a failure.
+                    .or(JavaClass.Predicates.belongToAnyOf(Instant.class, FileSystemException.class))
                     // FutureErrors takes a failure out of these wrappers.
                     .or(JavaClass.Predicates.belongToAnyOf(CompletionException.class, ExecutionException.class)))
             .because("the words of the domain are pure values, and so is how people write them");
@@ -84,5 +88,7 @@ class PurityTest {
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(Instant.class, "now")
             .because("java.io is there for streams over arrays, java.lang for values");
 }

@@ -56,9 +56,21 @@ public final class ClusterProbe implements AutoCloseable {
      * @param restAddress where the broker serves plain HTTP within the brokers' network, if it does
      * @param nativeApi the route of the SDKs, on which this broker relays the calls for other leaders
      * @param simpleApi the route on which this broker forwards records to the leader
+     * @param registryAddress where the broker serves the schema registry within the brokers' network, if it does
      */
     public record Entry(
-            String address, boolean isExternal, Optional<String> restAddress, Route nativeApi, Route simpleApi) {}
+            String address,
+            boolean isExternal,
+            Optional<String> restAddress,
+            Route nativeApi,
+            Route simpleApi,
+            Optional<String> registryAddress) {
+        /** Creates the entry of a broker without a listener for the schema registry. */
+        public Entry(
+                String address, boolean isExternal, Optional<String> restAddress, Route nativeApi, Route simpleApi) {
+            this(address, isExternal, restAddress, nativeApi, simpleApi, Optional.empty());
+        }
+    }
 
     /** A live broker that is not only a controller, with the address of each of its listeners for Kafka's clients. */
     public record Broker(int id, List<String> kafkaAddresses) {}
@@ -144,12 +156,14 @@ public final class ClusterProbe implements AutoCloseable {
                     TIMEOUT.toMillis());
             if (reply.failure() == null) {
                 ServerAddress advertised = addresses.get(addresses.size() - 1);
+                DescribeRestListenerResponse listeners = reply.response();
                 return new Entry(
                         address.toString(),
                         !address.equals(advertised),
-                        restAddress(reply.response(), advertised),
+                        address(listeners.getHost(), listeners.getPort(), advertised),
                         new NativeApiProbeRoute(calls, path, topic),
-                        new SimpleApiProbeRoute(calls, path, topic.getTopic()));
+                        new SimpleApiProbeRoute(calls, path, topic.getTopic()),
+                        address(listeners.getRegistryHost(), listeners.getRegistryPort(), advertised));
             }
             Failure atAddress = reply.failure().withPrefix(address + ": ");
             failure = failure == null ? atAddress : failure.withSuffix("; " + atAddress.message());
@@ -159,9 +173,10 @@ public final class ClusterProbe implements AutoCloseable {
                 : new LograftException(failure);
     }
 
-    private static Optional<String> restAddress(DescribeRestListenerResponse listener, ServerAddress advertised) {
-        String host = listener.getHost().isEmpty() ? advertised.host() : listener.getHost();
-        return listener.getPort() == 0 ? Optional.empty() : Optional.of(AddressText.of(host, listener.getPort()));
+    private static Optional<String> address(String host, int port, ServerAddress advertised) {
+        return port == 0
+                ? Optional.empty()
+                : Optional.of(AddressText.of(host.isEmpty() ? advertised.host() : host, port));
     }
 
     /**

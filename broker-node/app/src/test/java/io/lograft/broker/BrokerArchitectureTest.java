@@ -216,11 +216,13 @@ final class BrokerArchitectureTest {
 
     // ---- habits
 
-    /** The one exception needs two classes that gRPC keeps private. */
+    /** The exceptions need two classes that gRPC keeps private, and one that the compiler warns of. */
     @ArchTest
     static final ArchRule NOTHING_IS_LOADED_BY_NAME = noClasses()
             .that()
             .doNotHaveSimpleName("GrpcFrameBufferList")
+            .and()
+            .doNotHaveSimpleName("DirectIo")
             .should()
             .callMethod(Class.class, "forName", String.class)
             .orShould()
@@ -262,6 +264,16 @@ final class BrokerArchitectureTest {
             .arePublic()
             .should()
             .haveNameNotMatching("get[A-Z].*");
+
+    /** The classes that are exempt report the pause, or begin it. */
+    @ArchTest
+    static final ArchRule DELETERS_ASK_THE_GATE = noClasses()
+            .that()
+            .resideInAPackage("io.lograft.broker..")
+            .and()
+            .haveNameNotMatching(".*[.](BrokerGauges|BrokerStartup|MetadataServiceApi|MetadataConflictTracker)")
+            .should()
+            .callMethod("io.lograft.metadata.image.ClusterImage", "areDeletionsPaused");
 
     private static ArchRule onlyIn(String library, String names) {
         return noClasses()

@@ -32,7 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Writes and reads the probe's records at a broker's {@code rest://} listener. Thread-safe. */
+/** Writes and reads the probe's records at a broker's {@code rest://} listener, or asks its {@code registry://} listener. Thread-safe. */
 record HttpProbeRoute(String address, String topic, Login login) implements ClusterProbe.Route {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int BODY_BYTES_MAX = 1 << 20;
@@ -87,7 +87,7 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
     @Override
     public long write(int partition, byte[] value) {
         return request(
-                "/records?partition=" + partition,
+                "/topics/" + topic + "/records?partition=" + partition,
                 Optional.of(value),
                 body -> member(member(body, "offsets").getAsJsonArray().get(0), "offset")
                         .getAsLong());
@@ -96,7 +96,9 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
     @Override
     public byte[] read(int partition, long offset) {
         return request(
-                "/partitions/" + partition + "/records?max_records=1&offset=" + offset, Optional.empty(), body -> {
+                "/topics/" + topic + "/partitions/" + partition + "/records?max_records=1&offset=" + offset,
+                Optional.empty(),
+                body -> {
                     JsonArray records = body.getAsJsonArray();
                     if (records.isEmpty() || member(records.get(0), "offset").getAsLong() != offset) {
                         throw ClusterProbe.missingRecord(offset);
@@ -104,6 +106,11 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
                     return Base64.getDecoder()
                             .decode(member(records.get(0), "value").getAsString());
                 });
+    }
+
+    /** Asks the schema registry for the subjects of the probe's topic. It has none, but must be loaded to know that. */
+    void listSubjects() {
+        request("/subjects?subjectPrefix=" + topic, Optional.empty(), JsonElement::getAsJsonArray);
     }
 
     private static JsonElement member(JsonElement object, String name) {
@@ -128,12 +135,12 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
             throw new LograftException(ErrorCode.UNAVAILABLE, String.valueOf(failed.getMessage()), failed);
         } catch (JsonParseException | IllegalStateException | IllegalArgumentException other) {
             throw new LograftException(
-                    ErrorCode.INVALID_REQUEST, "the answer is not that of a broker's rest:// listener", other);
+                    ErrorCode.INVALID_REQUEST, "the answer is not that of a broker's listener of this kind", other);
         }
     }
 
     private HttpURLConnection open(String path) throws IOException {
-        String url = (login.tls().isPresent() ? "https://" : "http://") + address + "/topics/" + topic + path;
+        String url = (login.tls().isPresent() ? "https://" : "http://") + address + path;
         HttpURLConnection call = (HttpURLConnection) URI.create(url).toURL().openConnection();
         if (call instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(login.tls().orElseThrow());
@@ -142,7 +149,8 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
         call.setReadTimeout((int) ClusterProbe.TIMEOUT.toMillis());
         call.setInstanceFollowRedirects(false);
         call.setRequestProperty("User-Agent", "lograft-probe");
-        call.setRequestProperty("Accept", "application/vnd.kafka.binary.v2+json");
+        call.setRequestProperty(
+                "Accept", "application/vnd.kafka.binary.v2+json, application/vnd.schemaregistry.v1+json");
         login.authorization().ifPresent(value -> call.setRequestProperty("Authorization", value));
         return call;
     }

@@ -2,12 +2,13 @@ package io.lograft.cli.probe;
 
 import java.util.Locale;
 
-/** The kinds of routes by which a client reaches records. */
+/** The kinds of routes by which a client reaches records and schemas. */
 enum ProbeListener {
     GRPC,
     SIMPLE,
     KAFKA,
-    HTTP;
+    HTTP,
+    REGISTRY;
 
     /** Returns the name in options and results. */
     String word() {

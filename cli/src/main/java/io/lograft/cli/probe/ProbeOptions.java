@@ -29,7 +29,7 @@ public final class ProbeOptions {
 
     @Option(
             names = "--probe-listeners",
-            paramLabel = "grpc|simple|kafka|http",
+            paramLabel = "grpc|simple|kafka|http|registry",
             split = ",",
             description = "Probe only these. Default: all.")
     private List<ProbeListener> listeners = new ArrayList<>();

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 public record ProbeReport(
         List<Integer> leaders,
         List<Row> rows,
+        List<Service> services,
         @Json.IfPresent Optional<String> error,
         List<String> notes) {
     private static final int TROUBLES_MAX = 5;
@@ -56,6 +57,9 @@ public record ProbeReport(
         }
     }
 
+    /** Something besides records that clients need, and why it has not answered. */
+    public record Service(String name, @Json.IfPresent Optional<String> error) {}
+
     /** The latencies of a write and a read, or why one of them has failed. */
     public record Cell(
             int leaderId,
@@ -93,7 +97,13 @@ public record ProbeReport(
     }
 
     private List<String> failures() {
-        return Stream.concat(error.stream(), rows.stream().flatMap(Row::failures))
+        return Stream.of(
+                        error.stream(),
+                        rows.stream().flatMap(Row::failures),
+                        services.stream()
+                                .flatMap(service ->
+                                        service.error().map(cause -> service.name() + ": " + cause).stream()))
+                .flatMap(each -> each)
                 .toList();
     }
 
@@ -114,6 +124,9 @@ public record ProbeReport(
             out.println("milliseconds to write / read a record:");
             out.print(table);
         }
+        services.stream()
+                .filter(service -> service.error().isEmpty())
+                .forEach(service -> out.println("answered: " + service.name()));
         failures().forEach(failure -> out.println("failed: " + failure));
         notes.forEach(note -> out.println("note: " + note));
     }

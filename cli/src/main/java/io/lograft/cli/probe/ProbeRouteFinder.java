@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,6 +49,7 @@ final class ProbeRouteFinder implements AutoCloseable {
     private final Settings settings;
     private final HttpProbeRoute.Login httpLogin;
     private final Queue<KafkaProbeRoute> kafkaConnections = new ConcurrentLinkedQueue<>();
+    private final SortedMap<Integer, HttpProbeRoute> registries = new ConcurrentSkipListMap<>();
     private final Queue<String> notes = new ConcurrentLinkedQueue<>();
 
     ProbeRouteFinder(ClusterProbe probe, Settings settings) throws IOException {
@@ -110,13 +113,20 @@ final class ProbeRouteFinder implements AutoCloseable {
 
     /** Returns true if the broker's own address for its HTTP listener may lead elsewhere from this machine. */
     static boolean isHttpAddressUnknown(ClusterProbe.Entry entry) {
-        return entry.restAddress()
-                .filter(rest -> entry.isExternal() || (isLoopback(rest) && !isLoopback(entry.address())))
-                .isPresent();
+        return entry.restAddress().filter(rest -> mayLeadElsewhere(rest, entry)).isPresent();
+    }
+
+    private static boolean mayLeadElsewhere(String ownAddress, ClusterProbe.Entry entry) {
+        return entry.isExternal() || (isLoopback(ownAddress) && !isLoopback(entry.address()));
     }
 
     private static boolean isLoopback(String address) {
         return LOOPBACK.matcher(address).matches();
+    }
+
+    /** Returns the schema registries that {@link #find} has learnt of, by broker id. */
+    SortedMap<Integer, HttpProbeRoute> registries() {
+        return registries;
     }
 
     List<String> notes() {
@@ -130,6 +140,7 @@ final class ProbeRouteFinder implements AutoCloseable {
         Stream<Found> found;
         try {
             ClusterProbe.Entry entry = ProbeRunner.retrying(() -> probe.connect(brokerId));
+            findRegistry(brokerId, entry);
             found = Stream.concat(
                     Stream.of(
                             reached(ProbeListener.GRPC, brokerId, entry.address(), entry.nativeApi()),
@@ -139,19 +150,31 @@ final class ProbeRouteFinder implements AutoCloseable {
                             .map(address -> overHttp(brokerId, address))
                             .stream());
         } catch (LograftException failed) {
+            String unknown = "the broker cannot be asked for this listener: " + failed.getMessage();
             found = Stream.concat(
                     Stream.of(
                             unreached(ProbeListener.GRPC, brokerId, failed.getMessage()),
-                            unreached(ProbeListener.SIMPLE, brokerId, failed.getMessage())),
+                            unreached(ProbeListener.SIMPLE, brokerId, failed.getMessage()),
+                            unreached(ProbeListener.REGISTRY, brokerId, unknown)),
                     Stream.of(givenHttp
                             .map(address -> overHttp(brokerId, address))
-                            .orElseGet(() -> unreached(
-                                    ProbeListener.HTTP,
-                                    brokerId,
-                                    "the broker cannot be asked for this listener: " + failed.getMessage()))));
+                            .orElseGet(() -> unreached(ProbeListener.HTTP, brokerId, unknown))));
         }
         return found.filter(row -> settings.listeners().contains(row.listener()))
                 .toList();
+    }
+
+    private void findRegistry(int brokerId, ClusterProbe.Entry entry) {
+        if (entry.registryAddress().isEmpty() || !settings.listeners().contains(ProbeListener.REGISTRY)) {
+            return;
+        }
+        String address = entry.registryAddress().get();
+        if (mayLeadElsewhere(address, entry)) {
+            notes.add("not probed, as its address from this machine is unknown: the schema registry of broker "
+                    + brokerId);
+        } else {
+            registries.put(brokerId, new HttpProbeRoute(address, probe.topic(), httpLogin));
+        }
     }
 
     /** No setting tells a broker at which address clients outside its network or machine reach its HTTP listener. */

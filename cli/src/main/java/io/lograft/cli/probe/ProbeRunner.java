@@ -47,11 +47,12 @@ final class ProbeRunner {
 
     /** Throws {@link LograftException} if this user or this version cannot probe, which says nothing about health. */
     static ProbeReport run(Admin admin, ProbeRouteFinder.Settings settings) throws InterruptedException, IOException {
-        ProbeReport report = new ProbeReport(List.of(), List.of(), Optional.empty(), List.of());
+        ProbeReport report = new ProbeReport(List.of(), List.of(), List.of(), Optional.empty(), List.of());
         try (ClusterProbe probe = admin.openProbe();
                 ProbeRouteFinder routes = new ProbeRouteFinder(probe, settings)) {
             List<ProbeReport.Row> rows = measure(routes.find(), probe.leaders());
-            report = new ProbeReport(probe.leaders(), rows, Optional.empty(), routes.notes());
+            report = new ProbeReport(
+                    probe.leaders(), rows, askServices(admin, routes, settings), Optional.empty(), routes.notes());
         } catch (LograftException failed) {
             if (failed.code().isDenial()) {
                 throw new LograftException(
@@ -65,9 +66,37 @@ final class ProbeRunner {
             }
             String stage = report.leaders().isEmpty() ? "it cannot start: " : "the call that held its topic failed: ";
             return new ProbeReport(
-                    report.leaders(), report.rows(), Optional.of(stage + failed.getMessage()), report.notes());
+                    report.leaders(),
+                    report.rows(),
+                    report.services(),
+                    Optional.of(stage + failed.getMessage()),
+                    report.notes());
         }
         return report;
+    }
+
+    /** These requests only read, so they leave no group and no subject behind, and need no further rights. */
+    private static List<ProbeReport.Service> askServices(
+            Admin admin, ProbeRouteFinder routes, ProbeRouteFinder.Settings settings) throws InterruptedException {
+        List<Supplier<ProbeReport.Service>> requests = new ArrayList<>();
+        if (settings.listeners().contains(ProbeListener.GRPC)) {
+            requests.add(() -> ask("the group coordinators", admin.groups()::list));
+        }
+        routes.registries()
+                .forEach((brokerId, route) -> requests.add(() -> ask(
+                        "the schema registry of broker " + brokerId + " at " + route.address(), route::listSubjects)));
+        return inParallel(requests, THREADS_MAX);
+    }
+
+    static ProbeReport.Service ask(String name, Runnable request) {
+        try {
+            return retrying(() -> {
+                request.run();
+                return new ProbeReport.Service(name, Optional.empty());
+            });
+        } catch (LograftException failed) {
+            return new ProbeReport.Service(name, Optional.of(failed.getMessage()));
+        }
     }
 
     static List<ProbeReport.Row> measure(List<ProbeRouteFinder.Found> rows, List<Integer> leaders)

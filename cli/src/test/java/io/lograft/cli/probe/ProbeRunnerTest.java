@@ -38,7 +38,8 @@ final class ProbeRunnerTest {
         List<Found> found =
                 List.of(reached(ProbeListener.SIMPLE, 0, 5), reached(ProbeListener.KAFKA, 0, 4), kafkaDown(0, 5));
 
-        ProbeReport report = new ProbeReport(leaders, ProbeRunner.measure(found, leaders), Optional.empty(), List.of());
+        ProbeReport report =
+                new ProbeReport(leaders, ProbeRunner.measure(found, leaders), List.of(), Optional.empty(), List.of());
 
         assertThat(report.troubles())
                 .containsExactly(
@@ -121,5 +122,18 @@ final class ProbeRunnerTest {
                 Optional.empty(),
                 Optional.of(error),
                 isUnreachable);
+    }
+
+    @Test
+    void aServiceThatDoesNotAnswerFailsTheProbe() {
+        List<ProbeReport.Service> services =
+                List.of(ProbeRunner.ask("groups", () -> {}), ProbeRunner.ask("registry", () -> {
+                    throw new LograftException(ErrorCode.INVALID_REQUEST, "status 500");
+                }));
+
+        assertThat(new ProbeReport(List.of(), List.of(), services, Optional.empty(), List.of()).troubles())
+                .singleElement()
+                .asString()
+                .contains("registry", "status 500");
     }
 }

@@ -32,7 +32,8 @@ class ClusterProbeTest {
     private static final String PROBE = "cluster health --probe";
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(2).withKafka().withRest();
+    final ClusterProcesses brokers =
+            new ClusterProcesses(2).withKafka().withRest().withRegistry();
 
     private final Operator operator = new Operator(brokers);
 
@@ -70,6 +71,8 @@ class ClusterProbeTest {
                         "http 2>1",
                         "http 2>2");
         assertThat(other.join()).containsPattern("kafka +2 +" + brokers.kafkaAddress(2) + " +- +[0-9.]+ / [0-9.]+\n");
+        assertThat(other.join())
+                .contains("answered: the group coordinators", "answered: the schema registry of broker 2");
         assertThat(topics()).isEmpty();
         assertThat(operator.runs("cluster events")).doesNotContain(ProbeTopicNames.PREFIX);
 

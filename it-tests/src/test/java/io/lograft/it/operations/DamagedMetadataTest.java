@@ -3,8 +3,10 @@ package io.lograft.it.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.OrderedStories;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,7 @@ class DamagedMetadataTest {
 
     private Path directory;
 
-    /** Without the wait, the second story can lose a change that the quorum has agreed. */
+    /** Without the wait, the last story can lose a change that the quorum has agreed. */
     @BeforeAll
     void start(@TempDir Path root) throws IOException {
         directory = root;
@@ -60,8 +62,37 @@ class DamagedMetadataTest {
         assertThat(operator.runs("topic list")).contains("orders");
     }
 
+    /** A new term begins a new file of the Raft log. */
     @Test
     @Order(2)
+    void aVoterWithoutFileDescriptorsRestartsWhenItHasSomeAgain() throws Exception {
+        // The voters connect to each other while they still can.
+        operator.sees("metadata transfer-leader 2", "2");
+        String limit = prlimit(3, "--nofile", "--output=SOFT", "--noheadings").strip();
+        prlimit(3, "--nofile=3:");
+        try {
+            Shell.lograft(brokers.address(1), "", "metadata", "transfer-leader", "1")
+                    .orFail();
+            Eventually.holds(
+                    Operator.WAIT, "the voter stops", () -> brokers.said(3).contains("for lack of descriptors"));
+        } finally {
+            prlimit(3, "--nofile=" + limit + ":");
+        }
+
+        operator.awaitsHealth();
+        operator.sees("metadata transfer-leader 3", "3");
+        assertThat(brokers.isAlive(3)).isTrue();
+        assertThat(brokers.metadataDirectory(3).resolve("lost-entries")).doesNotExist();
+    }
+
+    private String prlimit(int broker, String... options) throws IOException, InterruptedException {
+        Stream<String> command =
+                Stream.concat(Stream.of("prlimit", "--pid=" + brokers.pid(broker)), Stream.of(options));
+        return Shell.inRoot().run(Operator.WAIT, command.toArray(String[]::new)).orFail();
+    }
+
+    @Test
+    @Order(3)
     void aQuorumThatHasLostATopicKeepsItsLogsAndGetsItBackFromTheVoterThatDiffers() throws IOException {
         brokers.stop(List.of(1));
         Path old = copy(brokers.metadataDirectory(1));

@@ -11,6 +11,8 @@ import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.DeletionGate;
+import io.lograft.model.DeletionHold;
 import io.lograft.model.FlushMode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
@@ -169,6 +171,11 @@ public final class ClusterImage {
     /** The run-time settings of brokers or of a group; empty for none. */
     public SortedMap<String, String> settings(SettingsOwner owner) {
         return settings.getOrDefault(owner, Collections.emptySortedMap());
+    }
+
+    /** Returns the holds on the whole cluster. Whatever deletes asks this gate, or a partition's gate that includes it. */
+    public DeletionGate deletionGate() {
+        return areDeletionsPaused() ? DeletionGate.OPEN.with(DeletionHold.Reason.PAUSE) : DeletionGate.OPEN;
     }
 
     /** Returns true while the cluster may delete only what a user asks for, as after a restore of the metadata. */

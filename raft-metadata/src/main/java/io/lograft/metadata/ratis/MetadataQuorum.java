@@ -9,12 +9,14 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
+import io.lograft.model.ResourceShortage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -88,7 +90,7 @@ public final class MetadataQuorum implements AutoCloseable {
     private final RaftLeadershipMonitor leadership;
     private final VoterRestartGateRuntime gate;
     private final VoterStateMonitor monitor;
-    private final AtomicBoolean isDamaged = new AtomicBoolean();
+    private final AtomicBoolean isRestarting = new AtomicBoolean();
     private final RaftTermConfirmationRuntime termConfirmation = new RaftTermConfirmationRuntime(this::raft);
     private final ExecutorService submitter;
     private final RaftAdmin admin;
@@ -171,14 +173,14 @@ public final class MetadataQuorum implements AutoCloseable {
         MetadataQuorum quorum = new MetadataQuorum(config, directory, Voter.sorted(formation), doubt, listeners);
         try {
             quorum.server.start();
-        } catch (IOException | RuntimeException failed) {
+            directory.markVoted();
+            quorum.gate.start(() -> forgetLoss(files));
+            quorum.monitor.start(config.timings().snapshotPeriodMs());
+            quorum.leadership.start(quorum.earlyElection::connectFollowers);
+        } catch (IOException | RuntimeException | OutOfMemoryError failed) {
             quorum.close();
             throw new IOException("the Raft server cannot start: " + failed.getMessage(), failed);
         }
-        directory.markVoted();
-        quorum.gate.start(() -> forgetLoss(files));
-        quorum.monitor.start(config.timings().snapshotPeriodMs());
-        quorum.leadership.start(quorum.earlyElection::connectFollowers);
         return quorum;
     }
 
@@ -193,12 +195,24 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     private void damaged(IOException damage) {
-        if (!isClosed && !isDamaged.getAndSet(true)) {
-            LOG.warn("{}. This voter hands over, and restarts to repair its files", damage.getMessage());
+        restart(damage.getMessage() + ". This voter hands over, and restarts to repair its files");
+    }
+
+    /** Returns true if the failure is a shortage. The voter then restarts from its files, as after a crash, and its broker runs on. */
+    private boolean restartsAfter(Throwable failure) {
+        Optional<ResourceShortage> shortage = ResourceShortage.behind(failure);
+        shortage.ifPresent(lacking -> restart(failure.getMessage() + " for lack of "
+                + lacking.name().toLowerCase(Locale.ROOT) + ". This voter hands over, and restarts as soon as it can"));
+        return shortage.isPresent();
+    }
+
+    private void restart(String reason) {
+        if (!isClosed && !isRestarting.getAndSet(true)) {
+            LOG.warn("{}", reason);
             // Ratis may hold a lock that the transfer needs.
-            Thread.ofVirtual().name("metadata-damage").start(() -> {
+            Thread.ofVirtual().name("metadata-restart").start(() -> {
                 var unused = transferLeadership(LOG_FAILED_TRANSFER_MS)
-                        .whenComplete((done, failure) -> listeners.leadership().damaged());
+                        .whenComplete((done, failure) -> listeners.leadership().restartNeeded());
             });
         }
     }
@@ -212,7 +226,9 @@ public final class MetadataQuorum implements AutoCloseable {
     private final class Failures implements MetadataStateMachine.FailureListener {
         @Override
         public void broken(Throwable cause) {
-            listeners.fatal().accept(cause);
+            if (!restartsAfter(cause)) {
+                listeners.fatal().accept(cause);
+            }
         }
 
         @Override
@@ -222,6 +238,9 @@ public final class MetadataQuorum implements AutoCloseable {
 
         @Override
         public void logFailed(Throwable cause) {
+            if (restartsAfter(cause)) {
+                return;
+            }
             // Without a log a leader can neither commit nor notice it. Another voter takes over sooner when asked.
             var unused = transferLeadership(LOG_FAILED_TRANSFER_MS)
                     .whenComplete((done, failure) -> listeners.fatal().accept(cause));

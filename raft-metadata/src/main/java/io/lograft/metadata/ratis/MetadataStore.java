@@ -1,5 +1,6 @@
 package io.lograft.metadata.ratis;
 
+import io.lograft.model.ResourceShortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -195,7 +196,8 @@ final class MetadataStore implements AutoCloseable {
                 && cause.getStatus().getCode() == Status.Code.IOError
                 && !reason.contains("No such file")
                 && !reason.contains("truncated");
-        return isOfMachine
+        // A shortage is no damage, whichever status RocksDB gives it.
+        return isOfMachine || ResourceShortage.behind(cause).isPresent()
                 ? new IOException(what + ": " + reason, cause)
                 : new DamagedStoreException(what + ": " + reason, cause);
     }

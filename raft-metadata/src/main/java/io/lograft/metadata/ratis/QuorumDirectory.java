@@ -2,10 +2,12 @@ package io.lograft.metadata.ratis;
 
 import io.lograft.model.BrokerId;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuorumDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
+    private static final int DESCRIPTORS_TO_START = 64;
 
     private static final String FILE = VoterIdentityFile.FILE;
     private static final String RAFT = VoterFiles.RAFT;
@@ -286,5 +289,22 @@ public final class QuorumDirectory {
     /** Returns the paths of the Raft state. The voter must belong to a quorum. */
     VoterFiles files() {
         return new VoterFiles(dir, groupOf(content.formation()));
+    }
+
+    /**
+     * Throws unless the process can open as many files as a voter needs to start. So a start that is repeated
+     * does not fail half way each time.
+     */
+    public void checkSpareDescriptors() throws IOException {
+        List<FileChannel> opened = new ArrayList<>();
+        try {
+            while (opened.size() < DESCRIPTORS_TO_START) {
+                opened.add(FileChannel.open(files().dir()));
+            }
+        } finally {
+            for (FileChannel channel : opened) {
+                channel.close();
+            }
+        }
     }
 }

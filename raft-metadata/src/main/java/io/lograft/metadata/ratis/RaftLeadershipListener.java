@@ -2,7 +2,7 @@ package io.lograft.metadata.ratis;
 
 /**
  * Is notified when this voter becomes or stops being the controller, and when the set of voters changes. Gains and
- * losses of leadership strictly alternate. All methods except {@link #serverStopped} and {@link #damaged} are called on one thread. None may
+ * losses of leadership strictly alternate. All methods except {@link #serverStopped} and {@link #restartNeeded} are called on one thread. None may
  * block.
  */
 public interface RaftLeadershipListener {
@@ -26,8 +26,8 @@ public interface RaftLeadershipListener {
     void serverStopped();
 
     /**
-     * Called when a file of this voter is damaged, after it has handed over the leadership. The listener is to close
+     * Called when a file of this voter is damaged or could not be written for lack of a resource, after it has handed over the leadership. The listener is to close
      * the quorum and start it again, which repairs the files. Called at most once, on any thread.
      */
-    void damaged();
+    void restartNeeded();
 }

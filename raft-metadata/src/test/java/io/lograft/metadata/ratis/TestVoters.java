@@ -75,7 +75,7 @@ final class TestVoters implements AutoCloseable {
         }
 
         @Override
-        public void damaged() {
+        public void restartNeeded() {
             isDamaged = true;
         }
 

@@ -254,7 +254,6 @@ public final class BrokerNode implements AutoCloseable {
                         this::votersKnown,
                         fatal),
                 BrokerReplicationStack.Interceptors.NONE);
-        config.heap().account(MemoryBudgetCategory.DISK_READS).count(member::diskReadBytes);
         session = member.session();
         metadataLoop = member.loop();
         fetchLoops = systemThreads.networkLoops("fetch", sizing.loops(), member.clocks());
@@ -372,7 +371,12 @@ public final class BrokerNode implements AutoCloseable {
                                 restores.service(),
                                 restores.backupService(backups),
                                 insight.diagnostics(),
-                                new ClusterProbeServiceApi(probeTopics, metadataLoop, rest::describe),
+                                new ClusterProbeServiceApi(
+                                        probeTopics,
+                                        metadataLoop,
+                                        () -> rest.describe().toBuilder()
+                                                .mergeFrom(schemas.describeListener())
+                                                .build()),
                                 insight.historyService(),
                                 security.service(serviceParts.clientCommands(), partitions.barrier()))),
                 member.peers(),

@@ -39,6 +39,7 @@ import io.lograft.broker.schema.store.SchemaRegistryGrpcCallRunner;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.model.InternalTopic;
+import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -172,5 +173,10 @@ final class SchemaRegistryWiring implements AutoCloseable {
         clientCalls.close();
         brokerCalls.close();
         checks.close();
+    }
+
+    /** Returns where the registry's REST API is served. */
+    public DescribeRestListenerResponse describeListener() {
+        return endpoint.describe();
     }
 }

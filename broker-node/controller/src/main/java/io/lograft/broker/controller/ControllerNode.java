@@ -23,6 +23,7 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ResourceShortage;
 import io.lograft.proto.v1.BrokerVitals;
 import io.lograft.proto.v1.DescribeVoterResponse;
 import io.lograft.wire.GrpcErrors;
@@ -59,6 +60,7 @@ public final class ControllerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
     private static final long REMOVAL_NEWS_MS = 10_000;
     private static final Duration SEARCH_PAUSE = Duration.ofSeconds(1);
+    private static final Duration SHORTAGE_PAUSE = Duration.ofSeconds(1);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
     private final BrokerId self;
@@ -456,11 +458,11 @@ public final class ControllerNode implements AutoCloseable {
         }
 
         @Override
-        public void damaged() {
+        public void restartNeeded() {
             try {
                 starter.execute(ControllerNode.this::restartVoter);
             } catch (RejectedExecutionException closed) {
-                LOG.debug("closed before the damaged voter was restarted", closed);
+                LOG.debug("closed before the voter was restarted", closed);
             }
         }
 
@@ -539,10 +541,27 @@ public final class ControllerNode implements AutoCloseable {
         }
         try {
             stop(running);
-            run(running.formation());
+            while (!isClosed && !tryRun(running.formation())) {
+                LockSupport.parkNanos(SHORTAGE_PAUSE.toNanos());
+            }
         } catch (IOException failed) {
-            LOG.error("the damaged voter cannot start again: {}", failed.getMessage());
+            LOG.error("the voter cannot start again: {}", failed.getMessage());
             fatal.accept(failed);
+        }
+    }
+
+    /** Starts the voter, or returns false if the operating system lacks a resource for that now. */
+    private boolean tryRun(List<Voter> formation) throws IOException {
+        try {
+            directory.checkSpareDescriptors();
+            run(formation);
+            return true;
+        } catch (IOException | RuntimeException | OutOfMemoryError failed) {
+            if (ResourceShortage.behind(failed).isEmpty()) {
+                throw failed;
+            }
+            note = "voter " + self + " cannot start yet: " + failed.getMessage();
+            return false;
         }
     }
 

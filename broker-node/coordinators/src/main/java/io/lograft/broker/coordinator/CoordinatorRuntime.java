@@ -129,7 +129,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
                 case MetadataRecord.ClusterRecord version -> true;
                 case MetadataRecord.TopicRecord topic -> true;
                 case MetadataRecord.SettingsRecord _, MetadataRecord.RemoveSettingsRecord _ ->
-                    before.areDeletionsPaused() != now.areDeletionsPaused();
+                    !before.deletionGate().equals(now.deletionGate());
                 case MetadataRecord.AccessRecord access -> true;
                 case MetadataRecord.RemoveAccessRecord removed -> true;
                 case MetadataRecord.RemoveTopicRecord removed -> true;

@@ -1,6 +1,7 @@
 package io.lograft.broker.group;
 
 import io.lograft.metadata.command.Feature;
+import io.lograft.model.DeletionGate;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -22,9 +23,9 @@ public interface GroupCoordinatorTopicView {
         return true;
     }
 
-    /** Returns true while no offset or group may expire. */
-    default boolean areDeletionsPaused() {
-        return false;
+    /** Returns the gate that offsets and groups must pass to expire. */
+    default DeletionGate deletionGate() {
+        return DeletionGate.OPEN;
     }
 
     /** Returns true while the metadata may lack topics or queues, so that a new member could skip records. */

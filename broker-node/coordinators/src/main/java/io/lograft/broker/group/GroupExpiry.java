@@ -2,6 +2,7 @@ package io.lograft.broker.group;
 
 import io.lograft.broker.group.GroupRecord.GroupRemoved;
 import io.lograft.model.Amount;
+import io.lograft.model.Deletion;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -77,7 +78,7 @@ final class GroupExpiry {
     void tick(GroupShard.Clocks now, GroupContext context) {
         if (dueMs <= now.nowMs()) {
             dueMs = now.nowMs() + EXPIRY_EVERY_MS;
-            if (now.isWallSound() && !context.topics().areDeletionsPaused()) {
+            if (now.isWallSound() && context.topics().deletionGate().allows(Deletion.GROUP_STATE)) {
                 expire(context);
             }
         }

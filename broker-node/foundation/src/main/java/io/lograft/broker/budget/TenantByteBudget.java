@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Divides a memory budget of the broker among tenants (users, or the addresses of anonymous clients). Each tenant is
@@ -69,9 +70,14 @@ public final class TenantByteBudget {
 
     /** Creates a budget that counts against the heap, but never waits for it. It must be small. */
     public static TenantByteBudget ignoringHeap(long size, HeapAccount heap) {
-        TenantByteBudget budget = new TenantByteBudget(size, HeapAccount.NONE, heap::countWait);
+        TenantByteBudget budget = countingOnlyWaits(size, heap);
         heap.count(() -> budget.held);
         return budget;
+    }
+
+    /** Creates a budget for bytes that another budget counts against the heap already. */
+    public static TenantByteBudget countingOnlyWaits(long size, HeapAccount heap) {
+        return new TenantByteBudget(size, HeapAccount.NONE, heap::countWait);
     }
 
     private void retryWaiters() {
@@ -174,6 +180,21 @@ public final class TenantByteBudget {
          */
         public boolean take(Tenant tenant, long bytes, Runnable granted) {
             return take(tenant, bytes, Optional.of(granted));
+        }
+
+        /** Blocks until the bytes are reserved. If it is interrupted, it reserves nothing. */
+        public void await(Tenant tenant, long bytes) throws InterruptedException {
+            CountDownLatch granted = new CountDownLatch(1);
+            try {
+                if (!take(tenant, bytes, granted::countDown)) {
+                    granted.await();
+                }
+            } catch (InterruptedException interrupted) {
+                if (!cancel()) {
+                    release(bytes);
+                }
+                throw interrupted;
+            }
         }
 
         /** Reserves the bytes if that needs no wait. */

@@ -1,6 +1,7 @@
 package io.lograft.broker.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -99,5 +100,18 @@ final class TenantByteBudgetTest {
         assertThat(budget.tenantCount()).isZero();
         holding("next", SIZE);
         holding("last", SIZE / 4);
+    }
+
+    @Test
+    void anInterruptedWaitReservesNothing() throws InterruptedException {
+        Tenant user = Tenant.at("here");
+        try (TenantByteBudget.Claim claim = budget.claim()) {
+            claim.await(user, SIZE);
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> claim.await(user, SIZE)).isInstanceOf(InterruptedException.class);
+            claim.release(SIZE);
+        }
+
+        assertThat(budget.tenantCount()).isZero();
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.TombstoneHold;
-import io.lograft.broker.log.config.Deletion;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Deletion;
 import java.util.Map;
 import java.util.OptionalLong;
 

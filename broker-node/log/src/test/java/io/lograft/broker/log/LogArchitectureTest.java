@@ -53,12 +53,12 @@ final class LogArchitectureTest {
             .haveNameMatching(".*\\.log\\.(io\\..*|journal\\..*|LogLoader)|org\\.slf4j\\..*");
 
     @ArchTest
-    static final ArchRule THE_PORT_USES_NOTHING_OF_OURS = classes()
+    static final ArchRule THE_PORT_KNOWS_NO_LOG = classes()
             .that()
             .resideInAPackage("io.lograft.broker.log.io")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("io.lograft.broker.log.io", "java..");
+            .resideInAnyPackage("io.lograft.broker.log.io", "io.lograft.model", "java..");
 
     @ArchTest
     static final ArchRule THE_CACHE_KNOWS_NO_LOG = classes()

@@ -12,6 +12,7 @@ import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Deletion;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
@@ -283,7 +284,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
                 });
                 notes.addAll(copied.notes());
                 copiedGroups = copied.groups();
-                phaseEndMs = image.areDeletionsPaused() ? nowMs : nowMs + FOLLOW_DELETIONS_MS;
+                phaseEndMs = image.deletionGate().allows(Deletion.BY_AGE) ? nowMs + FOLLOW_DELETIONS_MS : nowMs;
                 yield enterPhase(
                         undeleted(Map.of(), image).isEmpty() ? Phase.RECHECK_TOPICS : Phase.FOLLOW_DELETIONS, image);
             }
@@ -304,7 +305,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
                 return retryLater();
             }
             notes.add("records that the source has deleted may still be here, in " + Amount.some(left)
-                    + (image.areDeletionsPaused() ? ", because deletions are paused" : ""));
+                    + (image.deletionGate().allows(Deletion.BY_AGE) ? "" : ", because deletions are paused"));
         }
         return enterPhase(Phase.RECHECK_TOPICS, image);
     }

@@ -1,5 +1,7 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NamedProducer;
@@ -9,22 +11,25 @@ import io.lograft.client.RecordMetadata;
 import io.lograft.client.SendCallback;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.record.RecordHeader;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
  * Writes the records that a client sends on one gRPC Publish stream, using an SDK producer inside the broker. A write
- * blocks while that producer is at its limit of in-flight bytes.
+ * blocks while the client's tenant has used up its share of that producer's in-flight bytes.
  *
  * <p>If a topic does not exist, further records for it fail at once for a second, instead of each waiting for a lookup.
  * This shortcut is not used for a named producer (one that avoids duplicates under a name that the client chose),
  * because such a producer already fails all further records for that topic.
  */
 final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
+    private static final int OVERHEAD_BYTES = 100;
     private static final long MISSING_NS = 1_000_000_000;
     private static final Missing NONE_MISSING = new Missing("", 0);
 
-    private final PublishInFlightLimiter bytes;
+    private final TenantByteBudget.Claim bytes;
+    private final Tenant tenant;
     private final ForwardedRequestTracker forwarded;
     private final Lograft cluster;
     private final Sender sender;
@@ -42,7 +47,8 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
     }
 
     private EmbeddedSdkPublishWriter(
-            PublishInFlightLimiter bytes,
+            TenantByteBudget bytes,
+            Tenant tenant,
             ForwardedRequestTracker forwarded,
             Lograft cluster,
             Sender sender,
@@ -51,7 +57,8 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
             IntSupplier partitions) {
         this.partitions = partitions;
         this.isNamed = isNamed;
-        this.bytes = bytes;
+        this.bytes = bytes.claim();
+        this.tenant = tenant;
         this.forwarded = forwarded.forStream();
         this.cluster = cluster;
         this.sender = sender;
@@ -60,9 +67,14 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
 
     /** Creates a writer on the producer that all unnamed streams share. */
     static EmbeddedSdkPublishWriter plain(
-            PublishInFlightLimiter bytes, ForwardedRequestTracker forwarded, Lograft cluster, Producer shared) {
+            TenantByteBudget bytes,
+            Tenant tenant,
+            ForwardedRequestTracker forwarded,
+            Lograft cluster,
+            Producer shared) {
         return new EmbeddedSdkPublishWriter(
                 bytes,
+                tenant,
                 forwarded,
                 cluster,
                 (record, sequence, callback) -> shared.send(record, callback),
@@ -73,7 +85,8 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
 
     /** Creates a writer on a dedicated named producer, which is closed with the writer. */
     static EmbeddedSdkPublishWriter named(
-            PublishInFlightLimiter bytes,
+            TenantByteBudget bytes,
+            Tenant tenant,
             ForwardedRequestTracker forwarded,
             Lograft cluster,
             NamedProducer own,
@@ -85,7 +98,8 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
                 afterClosing.run();
             }
         };
-        return new EmbeddedSdkPublishWriter(bytes, forwarded, cluster, own::send, closer, true, own::partitionCount);
+        return new EmbeddedSdkPublishWriter(
+                bytes, tenant, forwarded, cluster, own::send, closer, true, own::partitionCount);
     }
 
     @Override
@@ -96,14 +110,27 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
             return;
         }
         cluster.awaitMetadata();
-        int size = bytes.take(record);
+        long size = sizeBytes(record);
+        bytes.await(tenant, size);
         forwarded.write(record.topic(), callback -> sender.send(record, sequence, callback), (written, failure) -> {
-            bytes.free(size);
+            bytes.release(size);
             if (!isNamed && failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC) {
                 missing = new Missing(record.topic(), System.nanoTime());
             }
             report(written, failure, onResult);
         });
+    }
+
+    private static long sizeBytes(ProducerRecord record) {
+        long size = OVERHEAD_BYTES + length(record.key()) + length(record.value());
+        for (RecordHeader header : record.headers()) {
+            size += OVERHEAD_BYTES + header.key().length() + length(header.value());
+        }
+        return size;
+    }
+
+    private static long length(byte[] bytes) {
+        return bytes == null ? 0 : bytes.length;
     }
 
     private static void report(RecordMetadata written, LograftException failure, ResultCallback onResult) {
@@ -125,6 +152,7 @@ final class EmbeddedSdkPublishWriter implements PublishStreamWriter {
         if (isNamed) {
             forwarded.abort();
         }
+        bytes.close();
         closer.run();
     }
 }

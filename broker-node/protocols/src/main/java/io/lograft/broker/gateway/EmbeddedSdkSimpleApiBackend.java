@@ -1,6 +1,9 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
 import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.Consumer;
@@ -60,7 +63,8 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private static final ProducerOptions NAMED_OPTIONS =
             options().batchBytes(512 << 10).build();
 
-    private final PublishInFlightLimiter streamBytes = new PublishInFlightLimiter(STREAM_BYTES_MAX);
+    private final HeapAccount heap;
+    private final TenantByteBudget streamBytes;
     private final EmbeddedClientPool userClients;
     private final Lazy<Connection> connection;
     private final SimpleApiTransactionRunnerCache runners;
@@ -72,7 +76,9 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private record Connection(Lograft cluster, Producer producer, Producer streams) {}
 
     /** Will connect to this broker's own address, {@code host:port}. */
-    EmbeddedSdkSimpleApiBackend(EmbeddedClientFactory clients, UnservedRequestTracker unserved) {
+    EmbeddedSdkSimpleApiBackend(EmbeddedClientFactory clients, UnservedRequestTracker unserved, HeapAccount heap) {
+        this.heap = heap;
+        this.streamBytes = TenantByteBudget.countingOnlyWaits(STREAM_BYTES_MAX, heap);
         this.forwarded = new ForwardedRequestTracker(unserved);
         this.userClients = new EmbeddedClientPool(() -> clients.charged().asBroker(REQUEST_TIMEOUT));
         this.rack = clients.rack();
@@ -95,11 +101,12 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     }
 
     @Override
-    public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user) {
+    public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant) {
         checkOpen();
         if (producerName.isEmpty()) {
             return EmbeddedSdkPublishWriter.plain(
                     streamBytes,
+                    tenant,
                     forwarded,
                     connection.value().cluster(),
                     connection.value().streams());
@@ -107,7 +114,8 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
         EmbeddedClientPool.Lease lease = clientOf(user);
         try {
             return EmbeddedSdkPublishWriter.named(
-                    new PublishInFlightLimiter(STREAM_BYTES_MAX),
+                    TenantByteBudget.countingOnlyWaits(STREAM_BYTES_MAX, heap),
+                    tenant,
                     forwarded,
                     lease.cluster(),
                     lease.cluster().namedProducer(producerName, NAMED_OPTIONS),

@@ -96,7 +96,13 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             EmbeddedConsumerMemoryBudget reading,
             UnservedRequestTracker unserved,
             Consumer<Throwable> fatal) {
-        this(new EmbeddedSdkSimpleApiBackend(clients, unserved), limits, budgets, reading, fatal);
+        this(
+                new EmbeddedSdkSimpleApiBackend(
+                        clients, unserved, budgets.heap().account(MemoryBudgetCategory.QUEUED_REQUESTS)),
+                limits,
+                budgets,
+                reading,
+                fatal);
     }
 
     private LogServiceApi(
@@ -272,8 +278,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                 form,
                 (ServerCallStreamObserver<R>) responses,
                 name -> name.isEmpty()
-                        ? gateway.writer(name, user)
-                        : publishers.admit(tenant, () -> gateway.writer(name, user)),
+                        ? gateway.writer(name, user, tenant)
+                        : publishers.admit(tenant, () -> gateway.writer(name, user, tenant)),
                 topic -> caller.flatMap(known -> known.authorizeWrite(topic)),
                 limits,
                 queued);
@@ -361,7 +367,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     }
 
     private static Tenant tenant() {
-        return GrpcCallerContext.current().map(Caller::identity).map(Tenant::of).orElseGet(() -> Tenant.at("unknown"));
+        return GrpcCallerContext.current().map(Caller::identity).map(Tenant::of).orElse(Tenant.UNKNOWN);
     }
 
     private <R extends Message> void run(

@@ -2,7 +2,6 @@ package io.lograft.broker.monitoring;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.RepairService;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
@@ -12,6 +11,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.DeletionHold;
 import io.lograft.model.PartitionId;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;

@@ -391,7 +391,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user) {
+        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant) {
             return new PublishStreamWriter() {
                 @Override
                 public void write(ProducerRecord record, long sequence, PublishStreamWriter.ResultCallback answer) {

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote;
 
-import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.model.Deletion;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

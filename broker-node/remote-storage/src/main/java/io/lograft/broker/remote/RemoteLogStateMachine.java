@@ -1,7 +1,6 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.invariant.Check;
-import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.RemoteUploadPhase.Building;
 import io.lograft.broker.remote.RemoteUploadPhase.Changing;
@@ -15,6 +14,7 @@ import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.Deletion;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

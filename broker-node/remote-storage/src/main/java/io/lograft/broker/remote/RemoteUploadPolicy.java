@@ -1,13 +1,13 @@
 package io.lograft.broker.remote;
 
-import io.lograft.broker.log.config.Deletion;
-import io.lograft.broker.log.config.DeletionGate;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.Deletion;
+import io.lograft.model.DeletionGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,10 +1,10 @@
 package io.lograft.broker.remote;
 
-import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.Deletion;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 

@@ -2,6 +2,7 @@ package io.lograft.broker.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -15,7 +16,6 @@ import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -481,7 +481,7 @@ public final class TieredBroker implements Clock {
                             rules.tombstoneMs(),
                             false,
                             hold));
-            CleanupConfig policy = image.areDeletionsPaused() ? held.heldBy(DeletionHold.Reason.PAUSE) : held;
+            CleanupConfig policy = held.heldBy(image.deletionGate());
             DesiredReplicaState spec = new DesiredReplicaState(
                     ORDERS,
                     new TopicPartition("orders", 0),
@@ -610,7 +610,7 @@ public final class TieredBroker implements Clock {
     }
 
     public PartitionFetchCursor open(FetchStartPosition start) {
-        PartitionFetchCursor cursor = reader.open(ORDERS, start, loop, () -> {});
+        PartitionFetchCursor cursor = reader.open(ORDERS, start, Tenant.UNKNOWN, loop, () -> {});
         settle();
         return cursor;
     }

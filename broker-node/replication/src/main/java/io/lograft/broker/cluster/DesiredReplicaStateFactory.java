@@ -1,7 +1,6 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
@@ -27,6 +26,7 @@ import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.DeletionHold;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -94,8 +94,8 @@ final class DesiredReplicaStateFactory {
                 new PartitionId(topic.id(), partition.partition()),
                 defaults);
         // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
-        if (image.areDeletionsPaused() && !topic.internal()) {
-            log = log.withCleanup(log.cleanup().heldBy(DeletionHold.Reason.PAUSE));
+        if (!topic.internal()) {
+            log = log.withCleanup(log.cleanup().heldBy(image.deletionGate()));
         }
         RemoteLogRecord uploaded = image.remote().log(new PartitionId(topic.id(), partition.partition()));
         if (log.cleanup().compacts() && uploaded.extent().isTier()) {

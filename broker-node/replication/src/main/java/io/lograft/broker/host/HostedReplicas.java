@@ -24,6 +24,7 @@ import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Deletion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -186,7 +187,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     /** Deletes the logs that have been unclaimed since this time or longer, unless deletions are paused. */
     public void deleteUnclaimedUpTo(long wallMs) {
-        if (isAdmitted && !isStopping && !controller.image().areDeletionsPaused()) {
+        if (isAdmitted && !isStopping && controller.image().deletionGate().allows(Deletion.UNUSED_LOGS)) {
             hosts.usable().forEach(host -> host.replicas().unclaimedLogs().deleteUpTo(wallMs, controller.image()));
         }
     }

@@ -10,6 +10,7 @@ import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Deletion;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
 import java.util.HashSet;
@@ -94,7 +95,7 @@ final class SetAsideLogCleaner {
         isTickDue = !logs.isEmpty() && !isStopped;
         if (isTickDue) {
             loop.schedule(TICK_MS, this::tick);
-            if (!controller.image().areDeletionsPaused()) {
+            if (controller.image().deletionGate().allows(Deletion.UNUSED_LOGS)) {
                 List.copyOf(reviews.keySet()).forEach(this::review);
             }
         }

@@ -8,6 +8,7 @@ import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Deletion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -50,7 +51,7 @@ final class UnclaimedLogTracker {
 
     /** Returns true if such logs are kept. Version 0.6.0 would never delete them. */
     static boolean appliesIn(ClusterImage image) {
-        return image.supports(Feature.UNCLAIMED_LOGS) || image.areDeletionsPaused();
+        return image.supports(Feature.UNCLAIMED_LOGS) || !image.deletionGate().allows(Deletion.UNUSED_LOGS);
     }
 
     /** Finds the logs that earlier processes have set aside. */

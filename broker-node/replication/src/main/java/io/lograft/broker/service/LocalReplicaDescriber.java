@@ -1,12 +1,12 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.model.DeletionHold;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;

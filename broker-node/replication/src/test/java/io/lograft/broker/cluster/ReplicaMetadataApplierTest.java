@@ -2,7 +2,6 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.config.Deletion;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -18,6 +17,7 @@ import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Deletion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;

@@ -3,9 +3,9 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.Deletion;
-import io.lograft.broker.log.config.DeletionGate;
-import io.lograft.broker.log.config.DeletionHold;
+import io.lograft.model.Deletion;
+import io.lograft.model.DeletionGate;
+import io.lograft.model.DeletionHold;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DeletionHoldsTest {
     @ParameterizedTest
     @CsvSource({
-        "PAUSE, BY_AGE BY_SIZE COMPACTION TOMBSTONES OBJECTS",
+        "PAUSE, BY_AGE BY_SIZE COMPACTION TOMBSTONES OBJECTS ABANDONED_OBJECTS BACKUPS UNUSED_LOGS GROUP_STATE",
         "UNREAD, BY_AGE TOMBSTONES",
         "MIRROR, BY_AGE BY_SIZE",
         "QUEUE, BY_AGE BY_SIZE",

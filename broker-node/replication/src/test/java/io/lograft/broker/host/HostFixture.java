@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.scrub.ScrubConfig;
@@ -206,7 +207,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                             registry,
                             ReplicateRequest.Hello::getDefaultInstance),
                     this,
-                    DiskThreads.start(threads, 2, 32 << 20),
+                    DiskThreads.start(threads, 2, 32 << 20, HeapAccount.NONE),
                     replicas.failuresOf(storage.directoryId()),
                     new DiskSpaceBudget(),
                     BrokerMetrics.NONE,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.MirrorHoldConfig;
 import io.lograft.broker.log.config.RestoreHoldConfig;
@@ -15,6 +14,7 @@ import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaFileMaintenance.RetentionDelay;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.model.DeletionHold;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
@@ -61,8 +62,9 @@ public final class LogServiceFuzz {
     private static EmbeddedSdkSimpleApiBackend connected() {
         EmbeddedSdkSimpleApiBackend sdk = new EmbeddedSdkSimpleApiBackend(
                 new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""),
-                new UnservedRequestTracker(() -> 0));
-        sdk.writer("", Optional.empty()).close();
+                new UnservedRequestTracker(() -> 0),
+                HeapAccount.NONE);
+        sdk.writer("", Optional.empty(), Tenant.UNKNOWN).close();
         sdk.reader(
                         SubscribeRequest.Start.getDefaultInstance(),
                         SimpleApiMemberIdentity.UNKNOWN,
@@ -86,8 +88,8 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user) {
-            SDK.writer(producerName, user).close();
+        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant) {
+            SDK.writer(producerName, user, tenant).close();
             return new Writer(this);
         }
 

@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.concurrent.EventLoop;
@@ -169,6 +170,7 @@ public final class SimProcess implements SimThreads.Processor {
                         : ReplicaSettings.DEFAULT,
                 world.between(1, 2),
                 32 << 20,
+                HeapAccount.NONE,
                 // A few blocks fill a half, so that the journal is reused all the time, and often has no room.
                 cluster.hasJournals()
                         ? new JournalConfig(id() * WriteAheadJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)

@@ -10,6 +10,7 @@ import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.schema.rest.SchemaRegistryRestHandler;
 import io.lograft.broker.transport.ConnectionAdmission;
+import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -26,7 +27,7 @@ public final class SchemaRegistryEndpoint implements AutoCloseable {
     private final SchemaRegistryConfig config;
     private final SecurityWiring security;
     private final Executor threads;
-    private HttpListener port;
+    private volatile HttpListener port;
 
     public SchemaRegistryEndpoint(SchemaRegistryConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
         this.config = config;
@@ -62,6 +63,17 @@ public final class SchemaRegistryEndpoint implements AutoCloseable {
                             + " port in listeners",
                     listener.port());
         }
+    }
+
+    /** Returns the fields that say where this listener is open. Any thread may call this. */
+    public DescribeRestListenerResponse describe() {
+        DescribeRestListenerResponse.Builder response = DescribeRestListenerResponse.newBuilder();
+        if (port != null) {
+            HostPort listener = config.listener().orElseThrow();
+            response.setRegistryHost(listener.isAllInterfaces() ? "" : listener.host())
+                    .setRegistryPort(port.number());
+        }
+        return response.build();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.member;
 
+import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.IsrProposalSender;
@@ -58,7 +59,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -77,6 +77,7 @@ public final class BrokerReplicationStack {
             ReplicaSettings replica,
             int partitionLoops,
             long diskReadBytes,
+            HeapAccount diskReadHeap,
             JournalConfig journal,
             Maintenance maintenance) {}
 
@@ -128,7 +129,6 @@ public final class BrokerReplicationStack {
     private final FollowerToLeaderStreams leaders;
     private final ReplicationServer followers;
     private final LogDirectoryRegistry hosts;
-    private final List<DiskThreads> disks = new CopyOnWriteArrayList<>();
     private final HostedReplicas replicas;
     private final DirectoryMoveScheduler moves;
     private final RepairService repairs;
@@ -234,12 +234,13 @@ public final class BrokerReplicationStack {
                         settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
         for (LockedLogDirectory storage : environment.storages().opened()) {
             DiskSpaceBudget diskBudget = new DiskSpaceBudget();
-            disks.add(DiskThreads.start(threads, environment.storages().opened().size(), settings.diskReadBytes()));
+            DiskThreads diskThreads = DiskThreads.start(
+                    threads, environment.storages().opened().size(), settings.diskReadBytes(), settings.diskReadHeap());
             ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
                     leaders,
                     proposals,
-                    disks.getLast(),
+                    diskThreads,
                     replicas.failuresOf(storage.directoryId()),
                     diskBudget,
                     environment.metrics(),
@@ -294,15 +295,6 @@ public final class BrokerReplicationStack {
         // The write is queued before the logs are closed, on the same threads.
         var unused = metadataCopies.write();
         return replicas.stopCleanly();
-    }
-
-    /** Returns the memory of the disk reads that consumers have yet to take. Takes no lock. */
-    public long diskReadBytes() {
-        long sum = 0;
-        for (DiskThreads disk : disks) {
-            sum += disk.consumerReads().untakenBytes();
-        }
-        return sum;
     }
 
     /** The metadata loop. */

@@ -37,6 +37,7 @@ public final class ReplicationStackSettingsFactory {
                 replica(config),
                 partitionLoops,
                 config.heap().plan().bytes(MemoryBudgetCategory.DISK_READS),
+                config.heap().account(MemoryBudgetCategory.DISK_READS),
                 storage.journal(),
                 new BrokerReplicationStack.Maintenance(
                         storage.recoveryThreads(),

@@ -7,6 +7,8 @@ import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Deletion;
+import io.lograft.model.DeletionGate;
 import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -77,14 +79,14 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
             return OptionalLong.of(image.remote().log(partition).extent().endOffset());
         }
         // A newer backup of the metadata may still bring the topic back.
-        return areDeletionsPaused() && !exists(partition.topic())
+        return !deletionGate().allows(Deletion.GROUP_STATE) && !exists(partition.topic())
                 ? OptionalLong.of(Long.MAX_VALUE)
                 : OptionalLong.empty();
     }
 
     @Override
-    public boolean areDeletionsPaused() {
-        return image.areDeletionsPaused();
+    public DeletionGate deletionGate() {
+        return image.deletionGate();
     }
 
     @Override

@@ -31,6 +31,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Deletion;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -127,7 +128,7 @@ public final class BrokerQueueService implements QueueOperations {
         ClusterImage image = context.image().get();
         TopicId id = TopicId.fromBytes(topicId.toByteArray());
         return image.index() >= metadataIndex
-                && !image.areDeletionsPaused()
+                && image.deletionGate().allows(Deletion.GROUP_STATE)
                 && image.topic(id).isEmpty()
                 && !image.remote().isRestorable(id);
     }

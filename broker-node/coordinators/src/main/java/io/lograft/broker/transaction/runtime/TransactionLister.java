@@ -1,6 +1,5 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.broker.concurrent.FifoByteBudget;
 import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.broker.transaction.TransactionListFilter;
 import io.lograft.broker.transaction.TransactionListFilter.Slice;
@@ -25,7 +24,8 @@ final class TransactionLister {
     static final int SCANS_OF_A_USER_MAX = 32;
 
     private final BiFunction<TransactionListFilter, String, CompletableFuture<List<Slice>>> slicesAfter;
-    private final FifoByteBudget turn = new FifoByteBudget(1);
+    /** The steps of scans; the first is running. Guarded by this object's monitor. */
+    private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
     /** The full scans by user; the first of each is running. Guarded by this object's monitor. */
     private final Map<String, ArrayDeque<Listing>> scans = new HashMap<>();
 
@@ -68,6 +68,17 @@ final class TransactionLister {
         return Optional.ofNullable(own.peekFirst());
     }
 
+    /** Returns true if it is this step's turn already, so that the caller must run it. */
+    private synchronized boolean enqueue(Runnable step) {
+        steps.addLast(step);
+        return steps.size() == 1;
+    }
+
+    private synchronized Optional<Runnable> nextStep() {
+        steps.removeFirst();
+        return Optional.ofNullable(steps.peekFirst());
+    }
+
     /** One listing in progress. Its steps run sequentially, on any thread. */
     private final class Listing {
         private final TransactionListFilter search;
@@ -79,7 +90,7 @@ final class TransactionLister {
         }
 
         void stepInTurn(String after) {
-            if (!search.isScan() || turn.take(1, () -> step(after))) {
+            if (!search.isScan() || enqueue(() -> step(after))) {
                 step(after);
             }
         }
@@ -87,7 +98,7 @@ final class TransactionLister {
         void step(String after) {
             var unused = slicesAfter.apply(search, after).thenApply(this::take).whenComplete((reached, failure) -> {
                 if (search.isScan()) {
-                    turn.release(1);
+                    nextStep().ifPresent(Runnable::run);
                 }
                 if (failure != null) {
                     done.completeExceptionally(failure);

@@ -1,6 +1,9 @@
 package io.lograft.broker.log.config;
 
 import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.model.Deletion;
+import io.lograft.model.DeletionGate;
+import io.lograft.model.DeletionHold;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +39,10 @@ public record CleanupConfig(
 
     public CleanupConfig heldBy(DeletionHold.Reason reason) {
         return new CleanupConfig(deletes, compacts, retention, compaction, hold, gate.with(reason));
+    }
+
+    public CleanupConfig heldBy(DeletionGate other) {
+        return new CleanupConfig(deletes, compacts, retention, compaction, hold, gate.and(other));
     }
 
     public boolean allows(Deletion deletion) {

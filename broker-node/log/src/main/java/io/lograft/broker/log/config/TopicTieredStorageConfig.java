@@ -1,6 +1,7 @@
 package io.lograft.broker.log.config;
 
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
+import io.lograft.model.Deletion;
 import java.util.Map;
 
 /**

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.io;
 
+import io.lograft.model.ResourceShortage;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -68,14 +69,8 @@ public enum DiskFault {
     private static boolean isShortage(IOException failed) {
         boolean hasWrittenNothing = failed instanceof FileSystemException || failed instanceof UnreadableException;
         return isLackOfDescriptors(failed)
-                || (hasWrittenNothing && reasonOf(failed).contains("cannot allocate memory"))
+                || (hasWrittenNothing && ResourceShortage.MEMORY.isReportedBy(failed))
                 || (failed.getCause() instanceof IOException cause && isShortage(cause));
-    }
-
-    /** Leaves out the path if it can, because users choose parts of it. */
-    private static String reasonOf(IOException failed) {
-        String reason = failed instanceof FileSystemException named ? named.getReason() : failed.getMessage();
-        return String.valueOf(reason).toLowerCase(Locale.ROOT);
     }
 
     private static boolean isOfAllFiles(String reason) {
@@ -96,7 +91,7 @@ public enum DiskFault {
 
     /** Returns true for the one {@link #SHORTAGE} that closing another file can end. */
     static boolean isLackOfDescriptors(IOException failed) {
-        return reasonOf(failed).contains("too many open files");
+        return ResourceShortage.DESCRIPTORS.isReportedBy(failed);
     }
 
     /** Returns true if the failure is a missing file permission, which casts no doubt on earlier writes. */

@@ -2,10 +2,10 @@ package io.lograft.broker.log.retention;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.DeletionGate;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.state.AppendTimes;
+import io.lograft.model.DeletionGate;
+import io.lograft.model.DeletionHold;
 import java.util.List;
 
 /**

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.BrokerClusterView;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.FetchDecision;
@@ -66,6 +67,8 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     private final EventLoop loop;
     private final ServerCallStreamObserver<Object> observer;
     private final Optional<Caller> caller = GrpcCallerContext.current();
+    private final Tenant tenant =
+            caller.map(reader -> Tenant.of(reader.identity())).orElse(Tenant.UNKNOWN);
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     /** The partitions whose cursors have signalled a change since the last pump. */
     private final Set<PartitionId> woken = ConcurrentHashMap.newKeySet();
@@ -194,7 +197,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
                 FetchStartPosition.Style.STREAM,
                 WireIsolation.of(request.getIsolation()),
                 request.getRack());
-        PartitionFetchCursor cursor = environment.reader().open(id, start, loop, () -> wake(id));
+        PartitionFetchCursor cursor = environment.reader().open(id, start, tenant, loop, () -> wake(id));
         if (cursor.refusal().isPresent()) {
             sendError(request, cursor.refusal().get());
         } else if (request.getOffset() < 0) {

@@ -65,6 +65,7 @@ final class DelayedFetch {
     private final IncrementalFetchSession session;
     private final FetchStartPosition.Style style;
     private final FetchBufferPool.Loan loan;
+    private final Tenant tenant;
     private final TenantFairSharePool.Lease lease;
     private final Release release;
     private final FetchResponseData response = new FetchResponseData();
@@ -125,7 +126,8 @@ final class DelayedFetch {
                 ? FetchStartPosition.Style.REQUEST
                 : FetchStartPosition.Style.REQUEST_WITHOUT_EMPTY_END;
         this.loan = environment.reader().buffers().loan();
-        this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
+        this.tenant = Tenant.of(call.caller().identity());
+        this.lease = environment.memory().lease(tenant);
         this.release = new Release(loop, loan, lease);
         this.session = call.connection().fetchSession();
     }
@@ -201,8 +203,8 @@ final class DelayedFetch {
                             .isPresent())
                     .ifPresent(follower -> result.setPreferredReadReplica(follower.value()));
         }
-        Position position =
-                new Position(id, environment.reader().open(id, start, loop, partition::wake), partition, result);
+        Position position = new Position(
+                id, environment.reader().open(id, start, tenant, loop, partition::wake), partition, result);
         positions.put(partition, position);
         unread.add(position);
         unwatched.add(position);
@@ -463,7 +465,7 @@ final class DelayedFetch {
         if (bytes > 0) {
             environment.memory().sending(call, lease);
         } else if (lacksMemory) {
-            environment.memory().waiting(Tenant.of(call.caller().identity()), lease);
+            environment.memory().waiting(tenant, lease);
         }
         environment.metrics().fetched(bytes);
         call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);

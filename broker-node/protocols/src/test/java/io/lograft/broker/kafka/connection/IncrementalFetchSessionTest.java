@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
@@ -120,7 +121,7 @@ final class IncrementalFetchSessionTest {
         for (FetchSessionPartition partition : opened) {
             FetchStartPosition start = new FetchStartPosition(4, -1, -1, FetchStartPosition.Style.REQUEST);
             PartitionFetchCursor cursor = replicas.reader(new NothingElse(), FetchBatchSource.LOCAL)
-                    .open(FuzzedBroker.LED, start, time.loop(), partition::wake);
+                    .open(FuzzedBroker.LED, start, Tenant.UNKNOWN, time.loop(), partition::wake);
             assertThat(cursor.poll()).isFalse();
             assertThat(session.tryKeep(partition, cursor, time.loop())).isTrue();
         }

@@ -8,6 +8,7 @@ import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Deletion;
 import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -166,7 +167,7 @@ public final class RotatingBackupWriter {
         updateSavedTime(after);
         changedSinceMs = Long.MAX_VALUE;
         // The backups of restored metadata must not push out those from before the loss, which may know more.
-        List<String> old = context.image().get().areDeletionsPaused() ? List.of() : outdated(after);
+        List<String> old = context.image().get().deletionGate().allows(Deletion.BACKUPS) ? outdated(after) : List.of();
         CompletableFuture<Void> pruned =
                 old.isEmpty() ? completedFuture(null) : context.store().delete(old);
         return pruned.handleAsync(

@@ -15,6 +15,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.Backoff;
+import io.lograft.model.Deletion;
 import io.lograft.model.PartitionId;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +76,9 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
 
     @Override
     public boolean isEnabled(ClusterImage image) {
-        return delay != null && delay.isOver(context.clock()) && !image.areDeletionsPaused();
+        return delay != null
+                && delay.isOver(context.clock())
+                && image.deletionGate().allows(Deletion.ABANDONED_OBJECTS);
     }
 
     @Override

@@ -107,9 +107,7 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
 
     private boolean areListed(List<RemoteObject> objects, List<Listed> keys) {
         Set<Listed> listed = Set.copyOf(keys);
-        return objects.stream()
-                .filter(this::isOwn)
-                .allMatch(object -> listed.contains(new Listed(object.key(), object.storedBytes())));
+        return objects.stream().filter(this::isOwn).allMatch(object -> MissingObjectFinder.isListed(object, listed));
     }
 
     /** An object of a later leader that begins below the manifest's end may continue any of the older objects. */

@@ -3,19 +3,16 @@ package io.lograft.broker.remote.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.FutureErrors;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 
 /**
  * Selects which of a partition's manifests (lists of its remote objects) to restore from, when the cluster metadata
@@ -51,8 +48,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
      * same reason, a tier keeps the newest manifest if intact objects follow the one that is missing.
      */
     static CompletableFuture<RestoreManifestSelection> select(RestoreBucketLister bucket, List<Listed> keys) {
-        Map<String, Long> sizes = new HashMap<>();
-        keys.forEach(object -> sizes.put(object.key(), object.sizeBytes()));
+        Set<Listed> listing = Set.copyOf(keys);
         List<String> manifests = ofKind(keys, RemoteObjectKeys.MANIFEST).stream()
                 .map(Listed::key)
                 .sorted(OLDEST_FIRST.reversed())
@@ -65,7 +61,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
                 break;
             }
             best = best.thenCompose(
-                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, sizes), keys));
+                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, listing), keys));
         }
         return best;
     }
@@ -99,51 +95,35 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
     }
 
     private static CompletableFuture<RestorableRemoteLog> read(
-            RestoreBucketLister bucket, String key, Map<String, Long> sizes) {
-        // The objects of a cluster that this one was restored from are not in the listing, and its pages list only
-        // those.
-        String directory = key.substring(0, key.lastIndexOf('/') + 1);
-        AtomicBoolean hasSkipped = new AtomicBoolean();
+            RestoreBucketLister bucket, String key, Set<Listed> listing) {
+        OwnObjects scope = new OwnObjects(key.substring(0, key.lastIndexOf('/') + 1), listing, new AtomicBoolean());
         return bucket.downloads()
                 .manifestDespiteLostPages(key)
-                .thenCompose(manifest -> missingUnder(
-                                bucket,
-                                manifest.referencedEntries(),
-                                RestoreBucketLister.PARTITION_REQUESTS_MAX,
-                                directory,
-                                sizes,
-                                hasSkipped)
+                .thenCompose(manifest -> new MissingObjectFinder(bucket.downloads(), scope)
+                        .find(manifest.referencedEntries(), RestoreBucketLister.PARTITION_REQUESTS_MAX)
                         .thenApply(missing -> new RestorableRemoteLog(
                                 manifest.pointer(key),
                                 manifest.topic(),
-                                missing,
-                                !hasSkipped.get(),
+                                missing.stream().map(RemoteObject::key).toList(),
+                                !scope.hasSkipped().get(),
                                 Optional.empty())));
     }
 
-    /** Returns the keys of the absent objects under these entries, and of the pages that are missing or damaged. */
-    private static CompletableFuture<List<String>> missingUnder(
-            RestoreBucketLister bucket,
-            List<RemoteObject> entries,
-            int concurrency,
-            String directory,
-            Map<String, Long> sizes,
-            AtomicBoolean hasSkipped) {
-        Function<RemoteObject, CompletableFuture<List<String>>> ofEntry = entry -> {
-            if (!entry.key().startsWith(directory)) {
+    /** The objects of a cluster that this one was restored from are not in the listing, and its pages list only those. */
+    private record OwnObjects(String directory, Set<Listed> listing, AtomicBoolean hasSkipped)
+            implements MissingObjectFinder.Scope {
+        @Override
+        public boolean includes(RemoteObject entry) {
+            boolean isOwn = entry.key().startsWith(directory);
+            if (!isOwn) {
                 hasSkipped.set(true);
-                return completedFuture(List.of());
             }
-            if (!entry.isPage()) {
-                boolean isListed = sizes.getOrDefault(entry.key(), -1L) == entry.storedBytes();
-                return completedFuture(isListed ? List.of() : List.of(entry.key()));
-            }
-            return RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
-                    .thenCompose(
-                            ofPage -> ofPage.map(found -> missingUnder(bucket, found, 1, directory, sizes, hasSkipped))
-                                    .orElseGet(() -> completedFuture(List.of(entry.key()))));
-        };
-        return AsyncLoops.each(entries, concurrency, ofEntry)
-                .thenApply(missing -> missing.stream().flatMap(List::stream).toList());
+            return isOwn;
+        }
+
+        @Override
+        public CompletableFuture<Set<Listed>> listingAround(RemoteObject object) {
+            return completedFuture(listing);
+        }
     }
 }

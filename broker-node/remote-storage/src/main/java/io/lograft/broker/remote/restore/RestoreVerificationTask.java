@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the old objects that a cluster's restore has not looked at, while the cluster serves. Each run is one
- * {@link InheritedObjectCheck}, with a pause before the next. The progress is stored after each partition, so another
+ * {@link InheritedObjectScope}, with a pause before the next. The progress is stored after each partition, so another
  * broker repeats at most one. Owned by: its current run, of which there is one at a time.
  */
 public final class RestoreVerificationTask implements ClusterTask {
@@ -119,15 +119,16 @@ public final class RestoreVerificationTask implements ClusterTask {
                         long lostCount = manifest.isPresent() ? 0 : report(from.id(), List.of(pointer.manifestKey()));
                         return completedFuture(new Cursor(from.id(), endOffset, from.lostCount() + lostCount));
                     }
-                    InheritedObjectCheck check = new InheritedObjectCheck(
+                    InheritedObjectScope scope = new InheritedObjectScope(
                             context.bucket(),
                             RemoteObjectKeys.ofPartition(image().clusterId(), from.id()),
                             from.offset());
-                    return check.run(entries)
-                            .thenApply(done -> new Cursor(
+                    return new MissingObjectFinder(context.bucket().downloads(), scope)
+                            .find(entries, 1)
+                            .thenApply(lost -> new Cursor(
                                     from.id(),
-                                    check.offset(),
-                                    from.lostCount() + report(from.id(), stillNeeded(from.id(), check.lost()))));
+                                    scope.offset(),
+                                    from.lostCount() + report(from.id(), stillNeeded(from.id(), lost))));
                 });
     }
 

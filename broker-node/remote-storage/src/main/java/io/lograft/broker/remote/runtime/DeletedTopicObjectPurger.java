@@ -8,6 +8,7 @@ import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Backoff;
+import io.lograft.model.Deletion;
 import io.lograft.model.TopicId;
 import java.util.Collection;
 import java.util.Comparator;
@@ -74,7 +75,7 @@ final class DeletedTopicObjectPurger implements ClusterTask {
         return image.remote().deletedTopics().values().stream()
                 .filter(topic -> topic.deletedMs() == 0
                         || topic.isPurging()
-                        || (!image.areDeletionsPaused()
+                        || (image.deletionGate().allows(Deletion.ABANDONED_OBJECTS)
                                 && delays.get(Dated.of(topic))
                                         .isOver(context.loop().clock())))
                 .min(Comparator.comparing(DeletedTopicRecord::isPurging)

@@ -203,7 +203,7 @@ final class RestoreGrowthTest {
 
     @Test
     void theOldObjectsAreVerifiedAfterwardsInLimitedSteps() {
-        int objectCount = InheritedObjectCheck.OBJECTS_MAX + YOUNG;
+        int objectCount = InheritedObjectScope.OBJECTS_MAX + YOUNG;
         lose(OldTieredHistory.brokerWith(objectCount, GENERATION));
         second.store.objects.remove(objectKey(300));
         second.store.objects.put(objectKey(11_000), new byte[5]);

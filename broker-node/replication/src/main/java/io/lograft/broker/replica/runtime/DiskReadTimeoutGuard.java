@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.concurrent.FifoByteBudget;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -26,7 +27,7 @@ public final class DiskReadTimeoutGuard {
     private static final int READ_BYTES_MIN = 1 << 20;
 
     /** The results of reads that readers have yet to take. They are on the heap if the read cache is full. */
-    private final FifoByteBudget untaken;
+    private final TenantByteBudget untaken;
 
     private final Executor workers;
     private final Executor helpers;
@@ -46,6 +47,14 @@ public final class DiskReadTimeoutGuard {
         void run() throws IOException;
     }
 
+    /**
+     * A read that runs, or waits for its turn.
+     *
+     * @param tookNs fails with the read's {@link IOException}
+     * @param release must run once, when the read has ended and its result is taken or dropped
+     */
+    public record StartedRead(CompletableFuture<Long> tookNs, Runnable release) {}
+
     /** Not a record, because two reads may begin at the same time. */
     private static final class RunningRead {
         private final long startNs;
@@ -60,16 +69,11 @@ public final class DiskReadTimeoutGuard {
      *
      * @param helpers runs the reads whose caller waits, which it may do on the caller's thread
      */
-    public DiskReadTimeoutGuard(Executor workers, Executor helpers, long untakenBytesMax, LongSupplier nowNs) {
-        this.untaken = new FifoByteBudget(untakenBytesMax);
+    public DiskReadTimeoutGuard(Executor workers, Executor helpers, TenantByteBudget untaken, LongSupplier nowNs) {
+        this.untaken = untaken;
         this.workers = workers;
         this.helpers = helpers;
         this.nowNs = nowNs;
-    }
-
-    /** Returns the bytes of the reads that have been admitted and not released. Takes no lock. */
-    public long untakenBytes() {
-        return untaken.takenBytes();
     }
 
     /** Returns true while a read has been running for longer than the timeout. */
@@ -78,11 +82,10 @@ public final class DiskReadTimeoutGuard {
     }
 
     /**
-     * Starts a read of so many bytes, once the results of earlier reads leave room. The future has its duration in
-     * nanoseconds, or fails with its {@link IOException}. After that the caller must {@link #release} the bytes. A
+     * Starts a read of so many bytes, once the results of earlier reads leave room for the tenant. A
      * read that is abandoned by its turn is skipped, and says nothing about the disk's speed.
      */
-    public CompletableFuture<Long> start(int bytes, BooleanSupplier isAbandoned, Reading reading) {
+    public StartedRead start(Tenant tenant, int bytes, BooleanSupplier isAbandoned, Reading reading) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         Runnable submit = () -> workers.execute(() -> {
             if (isAbandoned.getAsBoolean()) {
@@ -91,15 +94,13 @@ public final class DiskReadTimeoutGuard {
                 run(reading, result);
             }
         });
-        if (untaken.take(Math.max(bytes, READ_BYTES_MIN), submit)) {
-            submit.run();
+        int charged = Math.max(bytes, READ_BYTES_MIN);
+        try (TenantByteBudget.Claim claim = untaken.claim()) {
+            if (claim.take(tenant, charged, submit)) {
+                submit.run();
+            }
+            return new StartedRead(result, () -> claim.release(charged));
         }
-        return result;
-    }
-
-    /** Reports that the result of a {@link #start} has been taken or dropped. */
-    public void release(int bytes) {
-        untaken.release(Math.max(bytes, READ_BYTES_MIN));
     }
 
     /** Starts a read at once, and blocks until it has ended or the timeout has passed. It needs no release. */

@@ -1,5 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.TenantByteBudget;
 import io.lograft.broker.concurrent.ThreadSource;
 import java.util.concurrent.Executor;
 
@@ -37,7 +39,7 @@ public record DiskThreads(
      *
      * @param diskReadBytes the memory for the consumers' reads of all directories together
      */
-    public static DiskThreads start(ThreadSource threads, int directoryCount, long diskReadBytes) {
+    public static DiskThreads start(ThreadSource threads, int directoryCount, long diskReadBytes, HeapAccount heap) {
         Executor reads = threads.workers("replica-read", 2 * ReplicationReadQueue.THREADS);
         return new DiskThreads(
                 threads.workers("flush", FLUSH_THREADS),
@@ -49,7 +51,7 @@ public record DiskThreads(
                 new DiskReadTimeoutGuard(
                         threads.workers("consumer-read", CONSUMER_THREADS),
                         directoryCount == 1 ? Runnable::run : threads.helpers("queue-read", CONSUMER_THREADS),
-                        diskReadBytes / directoryCount,
+                        TenantByteBudget.ignoringHeap(diskReadBytes / directoryCount, heap),
                         System::nanoTime));
     }
 
@@ -62,7 +64,8 @@ public record DiskThreads(
                 threads,
                 new ReplicationReadQueue(threads),
                 new ReplicationReadQueue(threads),
-                new DiskReadTimeoutGuard(Runnable::run, Runnable::run, Long.MAX_VALUE, System::nanoTime));
+                new DiskReadTimeoutGuard(
+                        Runnable::run, Runnable::run, new TenantByteBudget(Integer.MAX_VALUE), System::nanoTime));
     }
 
     public DiskThreads withConsumerReads(DiskReadTimeoutGuard others) {

@@ -1,11 +1,11 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.config.DeletionHold;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.model.DeletionHold;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

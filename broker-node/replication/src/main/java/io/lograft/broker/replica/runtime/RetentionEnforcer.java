@@ -2,16 +2,16 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.Deletion;
-import io.lograft.broker.log.config.DeletionGate;
-import io.lograft.broker.log.config.DeletionHold;
-import io.lograft.broker.log.config.DeletionHold.Reason;
 import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.retention.RestorePointNeeds;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.model.Deletion;
+import io.lograft.model.DeletionGate;
+import io.lograft.model.DeletionHold;
+import io.lograft.model.DeletionHold.Reason;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
@@ -41,9 +42,10 @@ final class ConsumerDiskRead {
         this.memory = memory;
     }
 
-    void start(DiskReadTimeoutGuard disk) {
-        release = () -> disk.release(size.bytesMax());
-        tookNs = disk.start(size.bytesMax(), () -> isAbandoned, this::run);
+    void start(DiskReadTimeoutGuard disk, Tenant tenant) {
+        DiskReadTimeoutGuard.StartedRead started = disk.start(tenant, size.bytesMax(), () -> isAbandoned, this::run);
+        release = started.release();
+        tookNs = started.tookNs();
     }
 
     void startAndWait(DiskReadTimeoutGuard disk) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
@@ -19,10 +20,13 @@ final class FetchCursorDiskReader {
     /** How often a waiting reader checks whether the disk answers. */
     static final long CHECK_INTERVAL_MS = 100;
 
+    /** A reader whose loop must not block, and the tenant that is charged for its reads until it takes them. */
+    record NonBlockingReader(EventLoop loop, Tenant tenant) {}
+
     private final ReplicaRuntime partition;
     private final Executor loop;
-    /** The same loop, or null if the reader blocks while the disk reads. */
-    private final EventLoop nonBlockingLoop;
+    /** Null if the reader blocks while the disk reads. */
+    private final NonBlockingReader reader;
 
     /** The read that the disk is running, or whose result has not been taken. Null if there is none. */
     private ConsumerDiskRead read;
@@ -35,15 +39,15 @@ final class FetchCursorDiskReader {
     private boolean isCheckScheduled;
     private long timeNs;
 
-    FetchCursorDiskReader(ReplicaRuntime partition, Executor loop, EventLoop nonBlockingLoop) {
+    FetchCursorDiskReader(ReplicaRuntime partition, Executor loop, NonBlockingReader reader) {
         this.partition = partition;
         this.loop = loop;
-        this.nonBlockingLoop = nonBlockingLoop;
+        this.reader = reader;
     }
 
     /** Returns true if {@link #start} waits for the read until it ends or times out. Such a read cannot be awaited. */
     boolean isBlocking() {
-        return nonBlockingLoop == null;
+        return reader == null;
     }
 
     /** Returns true while the disk does not answer, whichever cursor's read it is running. */
@@ -63,7 +67,7 @@ final class FetchCursorDiskReader {
         if (isBlocking()) {
             read.startAndWait(guard());
         } else {
-            read.start(guard());
+            read.start(guard(), reader.tenant());
         }
         return read.isDone();
     }
@@ -89,7 +93,7 @@ final class FetchCursorDiskReader {
     private void scheduleCheck(Runnable silent) {
         if (!isCheckScheduled) {
             isCheckScheduled = true;
-            nonBlockingLoop.schedule(CHECK_INTERVAL_MS, () -> check(silent));
+            reader.loop().schedule(CHECK_INTERVAL_MS, () -> check(silent));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
@@ -99,7 +98,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
             PartitionLeaderLookup leaderLookup,
             FetchBatchSource source,
             Executor loop,
-            EventLoop nonBlockingLoop,
+            FetchCursorDiskReader.NonBlockingReader reader,
             Runnable wake) {
         this.partition = partition;
         this.outcomes = partition == null ? null : new FetchOutcomeReporter(partition.unserved());
@@ -109,7 +108,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
         this.leaderLookup = leaderLookup;
         this.source = source;
         this.loop = loop;
-        this.disk = new FetchCursorDiskReader(partition, loop, nonBlockingLoop);
+        this.disk = new FetchCursorDiskReader(partition, loop, reader);
         this.wake = wake;
     }
 

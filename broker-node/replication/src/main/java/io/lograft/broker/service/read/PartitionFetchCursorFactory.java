@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -45,11 +46,13 @@ public final class PartitionFetchCursorFactory {
      * Returns a cursor at once. It may already be refused, or not yet validated. It touches no file on the loop, and
      * never blocks it.
      *
+     * @param tenant whose share of the memory for disk reads the cursor uses
      * @param loop the caller's loop, which owns the cursor
      * @param wake runs, on any thread, when the cursor has changed since its last poll
      */
-    public PartitionFetchCursor open(PartitionId id, FetchStartPosition wanted, EventLoop loop, Runnable wake) {
-        return open(id, wanted, loop, loop, wake);
+    public PartitionFetchCursor open(
+            PartitionId id, FetchStartPosition wanted, Tenant tenant, EventLoop loop, Runnable wake) {
+        return open(id, wanted, loop, new FetchCursorDiskReader.NonBlockingReader(loop, tenant), wake);
     }
 
     /** Returns a cursor like {@link #open}, whose reads wait for the disk. The loop must not run on a network thread. */
@@ -58,13 +61,17 @@ public final class PartitionFetchCursorFactory {
     }
 
     private PartitionFetchCursor open(
-            PartitionId id, FetchStartPosition wanted, Executor loop, EventLoop nonBlockingLoop, Runnable wake) {
+            PartitionId id,
+            FetchStartPosition wanted,
+            Executor loop,
+            FetchCursorDiskReader.NonBlockingReader reader,
+            Runnable wake) {
         ReplicaRuntime partition = partitions.find(id).orElse(null);
         FetchStartPosition start = partition == null
                 ? wanted
                 : wanted.pastExpiredGap(partition.gaps(), partition.view().logStartOffset());
         PartitionFetchCursor cursor =
-                new PartitionFetchCursor(partition, start, leaderLookup, source, loop, nonBlockingLoop, wake);
+                new PartitionFetchCursor(partition, start, leaderLookup, source, loop, reader, wake);
         if (partition == null) {
             PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(id);
             cursor.refuse(notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch());

@@ -1,8 +1,13 @@
 package io.lograft.broker.replica.runtime;
 
+import static io.lograft.broker.budget.MemoryBudgetCategory.DISK_READS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
+import io.lograft.broker.budget.HeapBudget;
+import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
+import io.lograft.broker.replica.runtime.DiskReadTimeoutGuard.StartedRead;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,8 +15,9 @@ import org.junit.jupiter.api.Test;
 
 final class DiskReadTimeoutGuardTest {
     private final AtomicLong nowNs = new AtomicLong();
-    private final DiskReadTimeoutGuard guard =
-            new DiskReadTimeoutGuard(Runnable::run, Runnable::run, 2 << 20, nowNs::get);
+    private final HeapBudget heap = new HeapBudget(MemoryPlan.ofHeap(1 << 30));
+    private final DiskReadTimeoutGuard guard = new DiskReadTimeoutGuard(
+            Runnable::run, Runnable::run, TenantByteBudget.ignoringHeap(4 << 20, heap.account(DISK_READS)), nowNs::get);
 
     @Test
     void aQuickReadDoesNotMakeASlowDiskSilent() {
@@ -25,8 +31,9 @@ final class DiskReadTimeoutGuardTest {
     void abandonedReadsAreNeitherRunNorMeasured() {
         assertThat(isSilentAfter(700)).isTrue();
         for (int i = 0; i < 100; i++) {
-            assertThat(guard.start(1, () -> true, () -> nowNs.set(-1))).isCompletedWithValue(0L);
-            guard.release(1);
+            StartedRead read = guard.start(Tenant.UNKNOWN, 1, () -> true, () -> nowNs.set(-1));
+            assertThat(read.tookNs()).isCompletedWithValue(0L);
+            read.release().run();
         }
 
         assertThat(nowNs.get()).isPositive();
@@ -44,16 +51,19 @@ final class DiskReadTimeoutGuardTest {
     }
 
     @Test
-    void aReadWaitsUntilEarlierResultsLeaveRoom() {
-        assertThat(guard.start(2 << 20, () -> false, () -> {})).isDone();
-        CompletableFuture<Long> second = guard.start(1 << 20, () -> false, () -> {});
-        assertThat(second).isNotDone();
-        assertThat(guard.untakenBytes()).isEqualTo(2 << 20);
+    void aTenantWaitsForItsOwnResultsWithoutHoldingUpAnother() {
+        StartedRead first = guard.start(Tenant.at("busy"), 3 << 20, () -> false, () -> {});
+        StartedRead second = guard.start(Tenant.at("busy"), 2 << 20, () -> false, () -> {});
+        assertThat(second.tookNs()).isNotDone();
+        assertThat(heap.waitCount(DISK_READS)).isOne();
+        assertThat(guard.start(Tenant.at("other"), 1, () -> false, () -> {}).tookNs())
+                .isDone();
+        assertThat(heap.usedBytes(DISK_READS)).isEqualTo(4 << 20);
 
-        guard.release(2 << 20);
+        first.release().run();
 
-        assertThat(second).isDone();
-        assertThat(guard.untakenBytes()).isEqualTo(1 << 20);
+        assertThat(second.tookNs()).isDone();
+        assertThat(heap.usedBytes(DISK_READS)).isEqualTo(3 << 20);
     }
 
     /** Runs a read that takes so long, and returns whether the disk was silent at its end. */

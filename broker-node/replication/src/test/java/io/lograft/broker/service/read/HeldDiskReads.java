@@ -1,5 +1,7 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.budget.TenantByteBudget;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.replica.runtime.DiskReadTimeoutGuard;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HeldDiskReads {
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
     private final AtomicLong nowNs = new AtomicLong();
-    private final DiskReadTimeoutGuard guard =
-            new DiskReadTimeoutGuard(this::execute, Runnable::run, 16 << 20, nowNs::get);
+    private final DiskReadTimeoutGuard guard = new DiskReadTimeoutGuard(
+            this::execute, Runnable::run, new TenantByteBudget(TenantFairSharePool.sizeForShare(16 << 20)), nowNs::get);
     private volatile boolean isHolding;
 
     private void execute(Runnable read) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.read.FetchBufferPool;
@@ -30,7 +31,7 @@ record Fetched(
     static CompletableFuture<Fetched> by(
             PartitionFetchCursorFactory reader, PartitionId partition, FetchStartPosition start, EventLoop loop) {
         Read read = new Read(start);
-        read.cursor = reader.open(partition, start, loop, read::proceed);
+        read.cursor = reader.open(partition, start, Tenant.UNKNOWN, loop, read::proceed);
         read.proceed();
         return read.answer;
     }

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim.damage;
 
 import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
@@ -134,6 +135,7 @@ final class DamagedBroker {
         return reader.open(
                 DamagedCluster.EVENTS,
                 new FetchStartPosition(offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED, ""),
+                Tenant.UNKNOWN,
                 process.fetchLoop(),
                 () -> {});
     }

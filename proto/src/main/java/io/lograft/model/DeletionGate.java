@@ -1,13 +1,14 @@
-package io.lograft.broker.log.config;
+package io.lograft.model;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides how far a partition's data may be deleted. Retention, compaction and remote storage all ask it, and
- * {@code partition explain} prints its holds. Immutable.
+ * Decides how far data may be deleted. Everything in a broker that deletes by itself asks it, and
+ * {@code partition explain} prints its holds. Immutable. It is for internal use.
  *
- * <p>The gate of a {@link CleanupConfig} has the holds that the metadata decides. A leader adds those that depend on its readers.
+ * <p>The cluster's gate comes from the metadata. A partition's gate has the cluster's holds and those of its settings, and
+ * its leader adds those that depend on its readers.
  */
 public record DeletionGate(List<DeletionHold> holds) {
     public static final DeletionGate OPEN = new DeletionGate(List.of());
@@ -29,6 +30,13 @@ public record DeletionGate(List<DeletionHold> holds) {
         List<DeletionHold> more = new ArrayList<>(holds);
         more.add(new DeletionHold(reason, fromOffset, untilMs));
         return new DeletionGate(more);
+    }
+
+    /** Adds the holds of another gate. */
+    public DeletionGate and(DeletionGate other) {
+        List<DeletionHold> both = new ArrayList<>(holds);
+        both.addAll(other.holds);
+        return new DeletionGate(both);
     }
 
     /** Returns the first offset that this deletion must keep, or {@code Long.MAX_VALUE}. */

@@ -1,7 +1,6 @@
-package io.lograft.broker.log.config;
+package io.lograft.model;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Set;
 
 /**
@@ -75,9 +74,7 @@ public record DeletionHold(Reason reason, long fromOffset, long untilMs) {
             case RESTORE_POINT -> "deleted records from offset " + fromOffset;
             case UNREAD, MIRROR, QUEUE, UPLOAD -> "the records from offset " + fromOffset;
         };
-        String latest = untilMs == 0
-                ? ""
-                : ", and at the latest at " + Instant.ofEpochMilli(untilMs).truncatedTo(ChronoUnit.SECONDS);
+        String latest = untilMs == 0 ? "" : ", and at the latest at " + Instant.ofEpochSecond(untilMs / 1_000);
         return "keeps " + kept + ", because " + reason.purpose + "; that ends " + reason.end + latest;
     }
 }
