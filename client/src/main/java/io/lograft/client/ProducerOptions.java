@@ -25,7 +25,8 @@ import java.util.Objects;
  *     NONE
  * @param compressionLevel like Kafka's {@code compression.gzip.level} and so on: gzip 1 to 9 or -1, lz4 1 to 17, zstd
  *     -131072 to 22. Default: {@link Compression#levelDefault}, which is -1, 9 and 3
- * @param batchBytes the maximum uncompressed size of a batch, unless its first record is larger. Default: 128 KiB
+ * @param batchBytes the maximum uncompressed size of a batch, unless its first record is larger. Default: 128 KiB.
+ *     With compression it is a 64th of {@code bufferBytes}, from 128 up to 512 KiB
  * @param linger how long a batch that is not full waits while others of its partition are in flight. With none in
  *     flight, only {@code lingerMin} applies. Default: 5 ms
  * @param inFlightMax the maximum number of unacknowledged batches per partition, 1 to 5. Default: 5
@@ -60,6 +61,7 @@ public record ProducerOptions(
         Partitioner partitioner,
         Interceptor interceptor,
         Duration lingerMin) {
+    private static final int BATCH_BYTES = 128 << 10;
     private static final int BATCH_BYTES_MIN = 1 << 10;
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -185,7 +187,7 @@ public record ProducerOptions(
         private boolean isIdempotent = true;
         private Compression compression = Compression.NONE;
         private Integer compressionLevel;
-        private int batchBytes = 128 << 10;
+        private Integer batchBytes;
         private Duration linger = Duration.ofMillis(5);
         private Duration lingerMin = Duration.ZERO;
         private int inFlightMax = PartitionSenderConfig.IN_FLIGHT_MAX;
@@ -268,13 +270,19 @@ public record ProducerOptions(
             return this;
         }
 
+        /** Text compresses to about a quarter, and each batch costs the brokers a round of fsyncs. */
+        private int defaultBatchBytes() {
+            long largest = compression == Compression.NONE ? BATCH_BYTES : 4 * BATCH_BYTES;
+            return (int) Math.max(BATCH_BYTES, Math.min(largest, bufferBytes / 64));
+        }
+
         public ProducerOptions build() {
             return new ProducerOptions(
                     acks,
                     isIdempotent,
                     compression,
                     compressionLevel == null ? compression.levelDefault() : compressionLevel,
-                    batchBytes,
+                    batchBytes == null ? defaultBatchBytes() : batchBytes,
                     linger,
                     inFlightMax,
                     bufferBytes,

@@ -115,7 +115,7 @@ class DiskFaultsTest {
     private static CompletableFuture<?> sendLargeBatches(Producer producer) {
         return CompletableFuture.allOf(IntStream.range(0, HUNG_PARTITIONS)
                 .mapToObj(number -> producer.send(
-                        ProducerRecord.of("hung", "x".repeat(13_000)).withPartition(number)))
+                        ProducerRecord.of("hung", "x".repeat(70_000)).withPartition(number)))
                 .toArray(CompletableFuture[]::new));
     }
 

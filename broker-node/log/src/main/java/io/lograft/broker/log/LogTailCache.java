@@ -24,6 +24,12 @@ final class LogTailCache {
     /** One append: one or more whole batches. Readers duplicate the buffer before they move its position. */
     record Entry(long baseOffset, long nextOffset, ByteBuffer bytes, long appendedMs) {}
 
+    /**
+     * An append drops the batches that are so much older than itself. In a busy log they would outlive the young
+     * generation, and their promotion would cost more than the occasional read from the page cache.
+     */
+    static final long BUSY_AGE_MS = 250;
+
     private static final int FIRST_SLOTS = 16;
     private static final Entry[] NO_SLOTS = new Entry[0];
 
@@ -50,7 +56,7 @@ final class LogTailCache {
         }
         slots[to++] = entry;
         sizeBytes += size;
-        while (sizeBytes > bytesMax) {
+        while (sizeBytes > bytesMax || slots[from].appendedMs() < entry.appendedMs() - BUSY_AGE_MS) {
             dropFirst();
         }
     }

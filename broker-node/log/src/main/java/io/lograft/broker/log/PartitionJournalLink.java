@@ -30,10 +30,19 @@ import java.util.Optional;
  */
 final class PartitionJournalLink {
     /**
-     * A larger round forces its segment, so that bulk writes reach the disk once. A full batch of Kafka's default size
-     * is larger.
+     * A larger round forces its segment, so that bulk writes reach the disk once. Four full batches of Kafka's
+     * default size still fit. Above this size the journal saves no CPU time.
      */
-    static final int ROUND_BYTES_MAX = 12 << 10;
+    static final int ROUND_BYTES_MAX = 64 << 10;
+
+    /**
+     * A journaled segment is forced once in so many bytes. Otherwise a turn of the journal would write half of the
+     * journal's size at once, and every commit would wait behind that.
+     */
+    static final int FORCE_INTERVAL_BYTES = 512 << 10;
+
+    /** The multiplier of Fibonacci hashing, which spreads consecutive numbers evenly. */
+    private static final int GOLDEN_RATIO = 0x9E3779B9;
 
     /**
      * The journal marker files that a flush deletes and creates once it has fsynced the segments.
@@ -89,9 +98,17 @@ final class PartitionJournalLink {
         JournalEntry entry = new JournalEntry(
                 partition, mark.number(), position, active.sizeBytes() - position, active.nextOffset());
         boolean fits = isSmall(entry.sizeBytes()) && entry.storedBytes() <= journal.entriesBytesMax();
-        return fits
+        return fits && !isForceDue(entry)
                 ? Optional.of(new JournalWrite(entry, active.log(), tail.last(entry.sizeBytes(), active.nextOffset())))
                 : Optional.empty();
+    }
+
+    /** Each partition has its own phase, so that partitions which grow alike are not all forced at once. */
+    private boolean isForceDue(JournalEntry entry) {
+        int phase = partition.hashCode() * GOLDEN_RATIO;
+        return entry.position() >= FORCE_INTERVAL_BYTES
+                && Math.floorMod(entry.position() + phase, FORCE_INTERVAL_BYTES) + entry.sizeBytes()
+                        >= FORCE_INTERVAL_BYTES;
     }
 
     /**

@@ -115,7 +115,8 @@ final class LogJournalTest {
 
     @Test
     void aLargeRoundBypassesTheJournal() throws IOException {
-        assertThat(write(logs.subList(0, 1), "x".repeat(16_000))).isZero();
+        assertThat(write(logs.subList(0, 1), "x".repeat(PartitionJournalLink.ROUND_BYTES_MAX)))
+                .isZero();
 
         assertThat(store.forces() - forcesBefore).isOne();
         assertThat(journalText()).doesNotContain("xxx");
@@ -404,5 +405,21 @@ final class LogJournalTest {
 
     private String journalText() throws IOException {
         return new String(AtomicFileIo.read(store, journalName()), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void kafkasDefaultBatchesUseTheJournalAndTheirSegmentsAreForcedInTurns() throws IOException {
+        List<PartitionLog> busy = logs.subList(0, 8);
+        String value = "x".repeat(16_000);
+        int roundsPerInterval = Math.ceilDiv(PartitionJournalLink.FORCE_INTERVAL_BYTES, value.length());
+        List<Integer> forcedCounts = new ArrayList<>();
+        for (int round = 0; round < 3 * roundsPerInterval; round++) {
+            forcedCounts.add(busy.size() - write(busy, value));
+            JournalFlushes.release(journal);
+        }
+
+        assertThat(forcedCounts.subList(0, roundsPerInterval)).containsOnly(0);
+        assertThat(forcedCounts).allMatch(count -> count <= 2);
+        assertThat(forcedCounts.stream().mapToInt(count -> count).sum()).isBetween(16, 17);
     }
 }

@@ -81,4 +81,15 @@ final class LogTailCacheTest {
         assertThat(budget.taken()).isZero();
         assertThatThrownBy(() -> new LogTailCacheBudget(-1)).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void anAppendDropsTheBatchesThatAreMuchOlder() {
+        append(one, 0, 10, 0);
+        append(one, 1, 10, 1);
+        append(one, 2, 10, 1 + LogTailCache.BUSY_AGE_MS);
+
+        assertThat(one.view().find(0)).isNegative();
+        assertThat(one.view().find(1)).isNotNegative();
+        assertThat(budget.taken()).isEqualTo(20);
+    }
 }

@@ -18,7 +18,7 @@ public final class PartitionAccumulator implements ProducerBatchSource {
     /** Memory is reserved in multiples of this, so that not every record needs a reservation. */
     static final int SLICE_BYTES = 4 * 1024;
 
-    /** A broker runs a named producer for each publisher, so its partitions keep no larger array after a burst. */
+    /** A partition keeps no larger array after a burst, because the producer's buffer memory does not count it. */
     private static final int KEPT_BYTES_MAX = 128 << 10;
 
     /** The effect of an added record on the batches. */
@@ -146,11 +146,12 @@ public final class PartitionAccumulator implements ProducerBatchSource {
     }
 
     /**
-     * Releases a named producer's buffer when it has no pending records, because a broker runs one for each of
-     * thousands of publishers.
+     * Releases a large array when the partition has no pending records. A named producer releases any array, because a
+     * broker runs one for each of thousands of publishers.
      */
     public void idle() {
-        if (namedId != PartitionSenderConfig.NO_NAME && builder.isEmpty()) {
+        if ((hasLargeArray || namedId != PartitionSenderConfig.NO_NAME) && builder.isEmpty()) {
+            hasLargeArray = false;
             builder = new BatchBuilder(batchBytes);
             outcomes = new ProducedRecordCallback[1];
         }

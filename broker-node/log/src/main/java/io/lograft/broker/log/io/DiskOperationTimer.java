@@ -63,11 +63,19 @@ public final class DiskOperationTimer {
             return beganMs + bytes / BYTES_PER_MS_MIN;
         }
 
-        public void end() {
+        /** Returns how long the operation has taken. */
+        public long end() {
+            return endAfter(0);
+        }
+
+        /** Ends an fsync whose writes have already waited so long for the disk, and returns the time of both. */
+        long endAfter(long writesMs) {
             running.remove(this);
+            long tookMs = writesMs + nowMs.getAsLong() - beganMs;
             if (kind == Kind.FSYNC) {
-                count(this);
+                count(tookMs, bytes);
             }
+            return tookMs;
         }
     }
 
@@ -86,14 +94,12 @@ public final class DiskOperationTimer {
         return operation;
     }
 
-    private synchronized void count(Running fsync) {
-        long endMs = nowMs.getAsLong();
-        long number = advanceTo(endMs);
+    private synchronized void count(long tookMs, long bytes) {
+        long number = advanceTo(nowMs.getAsLong());
         Second before = seconds.isEmpty() || seconds.getLast().number() != number
                 ? new Second(number, 0, 0, 0)
                 : seconds.removeLast();
-        seconds.addLast(new Second(
-                number, before.count() + 1, before.totalMs() + endMs - fsync.beganMs, before.bytes() + fsync.bytes));
+        seconds.addLast(new Second(number, before.count() + 1, before.totalMs() + tookMs, before.bytes() + bytes));
     }
 
     /** Drops the seconds that have left the window, and returns the number of the present one. */

@@ -25,7 +25,12 @@ public interface FileStore {
         /** To read and write; fails if the file is missing. */
         WRITE,
         /** To read and write; makes the file if it is missing, else cuts it to nothing. */
-        REPLACE
+        REPLACE,
+        /**
+         * Like {@link #REPLACE}, but bypasses the page cache if the file system allows that. Each read and write must
+         * be of whole pages, with a buffer from {@link DirectIo#allocate}. Writes still need an fsync.
+         */
+        REPLACE_DIRECT
     }
 
     LogFile open(String path, OpenMode mode) throws IOException;

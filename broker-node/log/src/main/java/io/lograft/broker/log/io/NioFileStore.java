@@ -10,6 +10,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -40,6 +41,9 @@ public final class NioFileStore implements FileStore {
 
     /** A disk with less free space than this counts as full. */
     private static final long BLOCK_BYTES = 4_096;
+
+    static final Set<OpenOption> READ_ONLY = Set.of(StandardOpenOption.READ);
+    static final Set<OpenOption> READ_WRITE = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
 
     private final Path root;
     private final OpenFileCache openFiles;
@@ -87,7 +91,14 @@ public final class NioFileStore implements FileStore {
     /** A file that exists gets a descriptor with its first use only. */
     @Override
     public LogFile open(String path, OpenMode mode) throws IOException {
-        NioLogFile file = new NioLogFile(this, path, mode != OpenMode.READ);
+        NioLogFile file = new NioLogFile(
+                this,
+                path,
+                switch (mode) {
+                    case READ -> READ_ONLY;
+                    case WRITE, REPLACE -> READ_WRITE;
+                    case REPLACE_DIRECT -> replaceForDirectIo(path);
+                });
         Lock lock = lockAgainstRenames();
         try {
             if (mode == OpenMode.REPLACE) {
@@ -101,6 +112,15 @@ public final class NioFileStore implements FileStore {
         }
         openFiles.closeSurplus(this);
         return file;
+    }
+
+    /** Creates an empty file, and returns the options to open it with. */
+    private Set<OpenOption> replaceForDirectIo(String path) throws IOException {
+        try (FileChannel channel = openFiles.openWithEviction(() -> emptied(path))) {
+            boolean isSupported = openFiles.openWithEviction(() -> DirectIo.tryWrite(resolve(path)));
+            channel.truncate(0);
+            return isSupported ? DirectIo.OPTIONS : READ_WRITE;
+        }
     }
 
     private static List<NioLogFile> joined(List<NioLogFile> some, List<NioLogFile> others) {
@@ -145,13 +165,6 @@ public final class NioFileStore implements FileStore {
         } catch (IOException e) {
             throw classify(e);
         }
-    }
-
-    /** Opens a file that exists. */
-    FileChannel channel(String path, boolean isWritable) throws IOException {
-        return isWritable
-                ? FileChannel.open(resolve(path), StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : FileChannel.open(resolve(path), StandardOpenOption.READ);
     }
 
     @Override

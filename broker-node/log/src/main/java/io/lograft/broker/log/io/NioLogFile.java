@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 
@@ -26,7 +28,7 @@ final class NioLogFile implements LogFile {
     }
 
     private final NioFileStore store;
-    private final boolean isWritable;
+    private final Set<OpenOption> options;
     private final Object forcing = new Object();
     private final AtomicReference<RefCountedFileChannel> handle = new AtomicReference<>();
     /** Guarded by the lock of the store's names. */
@@ -43,10 +45,10 @@ final class NioLogFile implements LogFile {
     /** The number of ranges that must still be read back, including those whose fsync is in flight. */
     private int rangesToVerify;
 
-    NioLogFile(NioFileStore store, String path, boolean isWritable) {
+    NioLogFile(NioFileStore store, String path, Set<OpenOption> options) {
         this.store = store;
         this.path = path;
-        this.isWritable = isWritable;
+        this.options = options;
     }
 
     /** Gives the file the channel that made it; before another thread knows the file. */
@@ -121,7 +123,7 @@ final class NioLogFile implements LogFile {
         }
         RefCountedFileChannel open = handle.get();
         if (open == null || !open.retain()) {
-            open = new RefCountedFileChannel(this, store.channel(path, isWritable));
+            open = new RefCountedFileChannel(this, FileChannel.open(store.resolve(path), options));
             handle.set(open);
             store.openFiles().add(open);
         }

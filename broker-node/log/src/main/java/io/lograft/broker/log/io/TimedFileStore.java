@@ -38,8 +38,8 @@ public final class TimedFileStore implements FileStore {
         }
     }
 
-    private void run(DiskOperationTimer.Kind kind, long flushedBytes, Action action) throws IOException {
-        DiskOperationTimer.Running running = timer.begin(kind, flushedBytes);
+    private void run(DiskOperationTimer.Kind kind, Action action) throws IOException {
+        DiskOperationTimer.Running running = timer.begin(kind, 0);
         try {
             action.run();
         } finally {
@@ -49,7 +49,7 @@ public final class TimedFileStore implements FileStore {
 
     @Override
     public LogFile open(String path, OpenMode mode) throws IOException {
-        return new TimedFile(call(DiskOperationTimer.Kind.OTHER, () -> store.open(path, mode)));
+        return new TimedFile(call(DiskOperationTimer.Kind.OTHER, () -> store.open(path, mode)), mode);
     }
 
     @Override
@@ -89,12 +89,12 @@ public final class TimedFileStore implements FileStore {
 
     @Override
     public void createDirectory(String path) throws IOException {
-        run(DiskOperationTimer.Kind.OTHER, 0, () -> store.createDirectory(path));
+        run(DiskOperationTimer.Kind.OTHER, () -> store.createDirectory(path));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        run(DiskOperationTimer.Kind.OTHER, 0, () -> store.rename(from, to));
+        run(DiskOperationTimer.Kind.OTHER, () -> store.rename(from, to));
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class TimedFileStore implements FileStore {
 
     @Override
     public void syncDirectory(String directory) throws IOException {
-        run(DiskOperationTimer.Kind.FSYNC, 0, () -> store.syncDirectory(directory));
+        run(DiskOperationTimer.Kind.FSYNC, () -> store.syncDirectory(directory));
     }
 
     @Override
@@ -146,7 +146,13 @@ public final class TimedFileStore implements FileStore {
         private final LogFile file;
         private final AtomicLong unforcedBytes = new AtomicLong();
 
-        TimedFile(LogFile file) {
+        private final OpenMode mode;
+
+        /** Without the page cache a slow disk shows in the writes, so their time counts as that of the next fsync. */
+        private final AtomicLong directWritesMs = new AtomicLong();
+
+        TimedFile(LogFile file, OpenMode mode) {
+            this.mode = mode;
             this.file = file;
         }
 
@@ -157,12 +163,25 @@ public final class TimedFileStore implements FileStore {
                 bytes += source.remaining();
             }
             unforcedBytes.addAndGet(bytes);
-            run(DiskOperationTimer.Kind.WRITE, 0, () -> file.write(position, sources));
+            DiskOperationTimer.Running write = timer.begin(DiskOperationTimer.Kind.WRITE, 0);
+            try {
+                file.write(position, sources);
+            } finally {
+                long tookMs = write.end();
+                if (mode == OpenMode.REPLACE_DIRECT) {
+                    directWritesMs.addAndGet(tookMs);
+                }
+            }
         }
 
         @Override
         public void force() throws IOException {
-            run(DiskOperationTimer.Kind.FSYNC, unforcedBytes.getAndSet(0), file::force);
+            DiskOperationTimer.Running fsync = timer.begin(DiskOperationTimer.Kind.FSYNC, unforcedBytes.getAndSet(0));
+            try {
+                file.force();
+            } finally {
+                fsync.endAfter(directWritesMs.getAndSet(0));
+            }
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.journal;
 
+import io.lograft.broker.log.io.DirectIo;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -15,7 +16,7 @@ import java.util.zip.CRC32C;
  * @param entriesBytes the size of the entries, without the padding
  */
 public record JournalBlock(long sequence, long neededFrom, int entriesBytes) {
-    static final int PAGE_BYTES = 4_096;
+    static final int PAGE_BYTES = DirectIo.PAGE_BYTES;
     static final int HEADER_BYTES = 36;
     static final int SIZE_BYTES_MAX = 1 << 20;
 

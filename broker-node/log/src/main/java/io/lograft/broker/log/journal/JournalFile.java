@@ -1,5 +1,6 @@
 package io.lograft.broker.log.journal;
 
+import io.lograft.broker.log.io.DirectIo;
 import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,8 +12,7 @@ import java.nio.ByteBuffer;
  */
 final class JournalFile {
     private static final int GROWTH_BYTES = 256 << 10;
-    private static final ByteBuffer ZEROS =
-            ByteBuffer.allocateDirect(GROWTH_BYTES).asReadOnlyBuffer();
+    private static final ByteBuffer ZEROS = DirectIo.allocate(GROWTH_BYTES).asReadOnlyBuffer();
 
     private final LogFile file;
     private final int halfBytes;

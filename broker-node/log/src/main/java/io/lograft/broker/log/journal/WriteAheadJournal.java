@@ -1,6 +1,7 @@
 package io.lograft.broker.log.journal;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.io.DirectIo;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import java.io.IOException;
@@ -78,9 +79,9 @@ public final class WriteAheadJournal {
             return;
         }
         if (buffer == null) {
-            buffer = ByteBuffer.allocateDirect(JournalBlock.HEADER_BYTES + entriesBytesMax());
+            buffer = DirectIo.allocate(JournalBlock.HEADER_BYTES + entriesBytesMax());
         }
-        file = new JournalFile(store.open(id.fileName(), FileStore.OpenMode.REPLACE), halfBytes);
+        file = new JournalFile(store.open(id.fileName(), FileStore.OpenMode.REPLACE_DIRECT), halfBytes);
         try {
             store.syncDirectory("");
             writeBlock(0);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class DiskOperationTimerTest {
@@ -68,5 +69,26 @@ final class DiskOperationTimerTest {
             assertThat(TimedFileStore.class.getMethods()).noneMatch(Method::isDefault);
             assertThat(file.getClass().getMethods()).noneMatch(Method::isDefault);
         }
+    }
+
+    @Test
+    void aWriteThatBypassesThePageCacheCountsForItsFsync() throws IOException {
+        assertThat(fsyncMsWithSlowWrites(FileStore.OpenMode.REPLACE)).isZero();
+        assertThat(fsyncMsWithSlowWrites(FileStore.OpenMode.REPLACE_DIRECT)).isEqualTo(500);
+    }
+
+    /** The clock runs only during writes. */
+    private long fsyncMsWithSlowWrites(FileStore.OpenMode mode) throws IOException {
+        AtomicLong stepMs = new AtomicLong();
+        DiskOperationTimer slow = new DiskOperationTimer(() -> nowMs += stepMs.get());
+        try (LogFile file = new TimedFileStore(new FaultyFileStore(), slow).open("journal", mode)) {
+            for (int i = 0; i < 5; i++) {
+                stepMs.set(500);
+                file.write(0, DirectIo.allocate(DirectIo.PAGE_BYTES));
+                stepMs.set(0);
+                file.force();
+            }
+        }
+        return slow.read().fsyncMs();
     }
 }

@@ -329,7 +329,7 @@ public final class FaultyFileStore implements FileStore {
         if (contents == DIRECTORY) {
             throw new IOException(path + " is a directory");
         }
-        if (mode == OpenMode.REPLACE) {
+        if (mode == OpenMode.REPLACE || mode == OpenMode.REPLACE_DIRECT) {
             operate(null, contents == null);
             if (contents == null) {
                 contents = new Contents();

@@ -121,7 +121,7 @@ final class OpenFileCacheTest extends FileStoreContract {
         NioFileStore store = new NioFileStore(root, openFiles);
         FileChannel channel = FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FailingChannel failing = new FailingChannel(channel);
-        NioLogFile file = new NioLogFile(store, "a", true);
+        NioLogFile file = new NioLogFile(store, "a", NioFileStore.READ_WRITE);
         file.opened(failing);
         file.write(0, ByteBuffer.allocate(100_000));
 
@@ -137,7 +137,7 @@ final class OpenFileCacheTest extends FileStoreContract {
     void aStoreDoesNotWaitForTheFsyncOfAnotherDisk() throws IOException {
         FailingChannel counting = new FailingChannel(
                 FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        try (NioLogFile file = new NioLogFile(new NioFileStore(root, openFiles), "a", true)) {
+        try (NioLogFile file = new NioLogFile(new NioFileStore(root, openFiles), "a", NioFileStore.READ_WRITE)) {
             file.opened(counting);
             file.write(0, ByteBuffer.allocate(100_000));
 
@@ -155,7 +155,7 @@ final class OpenFileCacheTest extends FileStoreContract {
         NioFileStore store = new NioFileStore(root, openFiles);
         FailingChannel counting = new FailingChannel(
                 FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        try (NioLogFile file = new NioLogFile(store, "a", true)) {
+        try (NioLogFile file = new NioLogFile(store, "a", NioFileStore.READ_WRITE)) {
             file.opened(counting);
             appendInTurns(store, file, 10_000);
 
@@ -210,7 +210,7 @@ final class OpenFileCacheTest extends FileStoreContract {
     void noFsyncSucceedsAfterOneHasFailed() throws IOException {
         FailingChannel failing = new FailingChannel(
                 FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        try (NioLogFile file = new NioLogFile(new NioFileStore(root, openFiles), "a", true)) {
+        try (NioLogFile file = new NioLogFile(new NioFileStore(root, openFiles), "a", NioFileStore.READ_WRITE)) {
             file.opened(failing);
             assertThatThrownBy(file::force).hasMessage("the disk is gone");
 
@@ -225,7 +225,7 @@ final class OpenFileCacheTest extends FileStoreContract {
         NioFileStore store = new NioFileStore(root, openFiles);
         FailingChannel failing = new FailingChannel(
                 FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        NioLogFile file = new NioLogFile(store, "a", true);
+        NioLogFile file = new NioLogFile(store, "a", NioFileStore.READ_WRITE);
         file.opened(failing);
         failing.heal();
         file.force();

@@ -14,6 +14,7 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.broker.sim.world.TracedLog;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchHeader;
 import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -265,7 +266,7 @@ final class DamageRun {
             for (String path : disk.segments(DamagedCluster.EVENTS_NAME)) {
                 for (StoredBatch batch : disk.intactBatches(path)) {
                     if (batch.baseOffset() <= offset && offset < batch.nextOffset()) {
-                        int position = world.between(batch.position(), batch.endPosition() - 1);
+                        int position = destructivePosition(batch);
                         cluster.damage(
                                 disk,
                                 new FileDamage(
@@ -277,6 +278,13 @@ final class DamageRun {
             lost.and(before);
         }
         return lost;
+    }
+
+    /** A replica restores a changed leader epoch by itself, so a flip there would destroy nothing. */
+    private int destructivePosition(StoredBatch batch) {
+        int position = world.between(batch.position(), batch.endPosition() - 1);
+        int inEpoch = position - batch.position() - BatchHeader.LEADER_EPOCH_POSITION;
+        return inEpoch >= 0 && inEpoch < Integer.BYTES ? batch.endPosition() - 1 : position;
     }
 
     /** Returns false if the leader rightly refuses, because a single offset cannot hold the markers of two transactions. */
