@@ -5,6 +5,7 @@ import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.report.BenchAim;
 import io.lograft.bench.report.BenchDocsWriter;
+import io.lograft.bench.report.BenchHeadlineMetric;
 import io.lograft.bench.report.BenchResultFile;
 import io.lograft.bench.report.BenchResults;
 import io.lograft.bench.report.BenchSample;
@@ -17,6 +18,7 @@ import io.lograft.client.Lograft;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -39,8 +41,8 @@ public final class BenchMain {
     private static final String UNFIT =
             " **This run did not follow the method, so its figures are not fit to publish.**";
 
-    /** The subjects that have a time budget, and whose cases are in the manual. */
-    private static final List<String> PLANNED_SUBJECTS =
+    /** The subjects whose cases are in the manual. Their trials are short, so a hang shows soon. */
+    private static final List<String> PUBLISHED_SUBJECTS =
             List.of(BenchCaseCatalog.DEFAULT, BenchCaseCatalog.PRODUCTION, BenchCaseCatalog.AIMS);
 
     private BenchMain() {}
@@ -88,7 +90,9 @@ public final class BenchMain {
         Runtime.getRuntime().addShutdownHook(new Thread(workbench::close));
         // A missing tool shows now, and not in the middle of the run.
         if (!options.has("BASELINE")
-                && cases.stream().anyMatch(each -> each.contenders().contains(BenchmarkedSystem.KAFKA))) {
+                && cases.stream()
+                        .flatMap(each -> each.contenders().stream())
+                        .anyMatch(BenchmarkedSystem::hasKafkaBrokers)) {
             workbench.kafkaHome();
         }
         if (cases.stream().anyMatch(each -> each.shape().hardware() == BenchClusterSpec.Hardware.CLOUD)) {
@@ -99,22 +103,26 @@ public final class BenchMain {
         results.append(List.of(BenchSample.note(describe(workbench) + (options.isStandard() ? "" : UNFIT))));
         System.err.println("The results go to " + path);
 
-        boolean hasPlan = subjects.stream().allMatch(PLANNED_SUBJECTS::contains);
-        new BenchCaseRunner(workbench, options, results)
-                .run(cases, hasPlan && options.isFullRun() && !options.has("RUNS"));
+        boolean isPublished = subjects.stream().allMatch(PUBLISHED_SUBJECTS::contains);
+        new BenchCaseRunner(
+                        workbench, options, results, Duration.ofMinutes(isPublished && options.isStandard() ? 3 : 30))
+                .run(cases);
 
         BenchResults all = new BenchResults(results.read());
         String table = BenchTableFormatter.table(all, all.cases(""));
         System.out.println(options.has("BASELINE") ? table.replace("Kafka |", "baseline |") : table);
+        if (subjects.contains(BenchCaseCatalog.DEFAULT) && options.isFullRun()) {
+            System.out.println(BenchHeadlineMetric.table(all));
+        }
         if (subjects.contains(BenchCaseCatalog.AIMS)) {
             System.out.println(BenchAim.table(all));
         }
-        if (hasPlan && options.isFullRun() && !subjects.contains(BenchCaseCatalog.AIMS)) {
+        if (isPublished && options.isFullRun() && !subjects.contains(BenchCaseCatalog.AIMS)) {
             // A rate that no system has reached this time must not keep its earlier results.
             BenchResults others = new BenchResults(new BenchResultFile(HOME.resolve(BenchDocsWriter.RESULTS)).read())
                     .without(cases.stream().map(BenchCase::name).toList());
             BenchDocsWriter.write(HOME, others.updatedBy(all.samples()));
-        } else if (hasPlan && options.isStandard()) {
+        } else if (isPublished && options.isStandard()) {
             System.err.println("To put these cases into the manual, run: bench/run report " + BenchDocsWriter.RESULTS
                     + " " + path);
         }

@@ -24,6 +24,9 @@ public record BenchCaseCatalog(BenchOptions options) {
     public static final String PRODUCTION = "production";
     public static final String AIMS = "aims";
 
+    /** The records a second at which the README compares latency. */
+    private static final int HEADLINE_RATE = 25_000;
+
     private static final BenchClusterSpec ONE = BenchClusterSpec.ONE;
     private static final BenchClusterSpec THREE = BenchClusterSpec.THREE;
     private static final BenchClusterSpec CLOUD = BenchClusterSpec.CLOUD;
@@ -130,43 +133,38 @@ public record BenchCaseCatalog(BenchOptions options) {
         return subjects.get(subject).get();
     }
 
-    /**
-     * Returns the default cases. Their time budgets add up to 24 minutes, plus one to start the clusters. A killed
-     * broker comes back cold, so that case is the last on its cluster.
-     */
+    /** Returns the default cases. A killed broker comes back cold, so that case is the last on its cluster. */
     private List<BenchCase> defaults() {
         List<BenchCase> cases = new ArrayList<>(bulk());
-        cases.add(keyed("keyed", THREE, 1_000, 100).within(150));
+        cases.add(keyed("keyed", THREE, 1_000, 100));
         cases.addAll(rates());
-        cases.add(event("kill-leader").within(120));
-        // The cloud setup starts new brokers, so most of this budget is JIT warm-up.
-        cases.add(keyed("cloud", CLOUD, 1_000, 100).within(290));
-        cases.add(faultyDisk(DiskFault.SLOW, "commit").within(175));
+        cases.add(event("kill-leader"));
+        cases.add(keyed("cloud", CLOUD, 1_000, 100));
+        cases.add(faultyDisk(DiskFault.SLOW, "quorum"));
         return cases;
     }
 
     /** Returns the cases that are closer to a production cluster. Restarted brokers are cold, so that case is late. */
     private List<BenchCase> production() {
         List<BenchCase> cases = new ArrayList<>(List.of(
-                tail("", THREE).within(220),
-                memory().within(280),
+                tail("", THREE),
+                memory(),
                 kafkaClient("first minute after a restart", THREE, LatencyBenchmarks::afterRestart)
-                        .warmedIfCold(BrokerFailureBenchmarks::warmUp)
-                        .within(560),
-                tail("TLS, ", TLS).within(260),
+                        .warmedBy(tail("", THREE).load())
+                        .unsteady(),
+                tail("TLS, ", TLS),
                 BenchCase.of(
-                                "TLS, write 1 KiB",
-                                TLS,
-                                trial -> ThroughputBenchmarks.write(trial, BenchPayload.KIB, "none"))
-                        .within(70),
-                BenchCase.of("TLS, read 1 KiB, one group", TLS, trial -> ThroughputBenchmarks.read(trial, 1))
-                        .within(110),
-                keyed("TLS, keyed", TLS, 1_000, 100).within(200),
-                // The cloud setup starts new brokers, so half of this budget is JIT warm-up.
-                faultyDisk(DiskFault.STALLING, "commit").within(330)));
+                        "TLS, write 1 KiB", TLS, trial -> ThroughputBenchmarks.write(trial, BenchPayload.KIB, "none")),
+                BenchCase.of("TLS, read 1 KiB, one group", TLS, trial -> ThroughputBenchmarks.read(trial, 1)),
+                keyed("TLS, keyed", TLS, 1_000, 100),
+                faultyDisk(DiskFault.SLOW, "commit"),
+                faultyDisk(DiskFault.STALLING, "commit")));
         for (String mode : otherFlushModes()) {
-            cases.add(faultyDisk(DiskFault.STALLING, mode).within(190));
-            cases.add(faultyDisk(DiskFault.SLOW, mode).within(175));
+            cases.add(faultyDisk(DiskFault.STALLING, mode));
+            // The default run has the slow disk with quorum.
+            if (!mode.equals("quorum")) {
+                cases.add(faultyDisk(DiskFault.SLOW, mode));
+            }
         }
         return cases;
     }
@@ -174,12 +172,15 @@ public record BenchCaseCatalog(BenchOptions options) {
     /** Returns the cases of {@code BenchAim}. Those that take long run only with Kafka's client. */
     private List<BenchCase> aims() {
         return List.of(
-                keyed("keyed", THREE, 1_000, 100).within(250),
-                readByOneGroup().within(85),
-                memory().within(265),
-                withKafkaClient(tail("TLS, ", TLS)).within(190),
-                withKafkaClient(faultyDisk(DiskFault.SLOW, otherFlushModes().getFirst()))
-                        .within(270));
+                writeKeyed(),
+                write("1 KiB, lz4", BenchPayload.KIB, "lz4"),
+                write("1 KiB, zstd", BenchPayload.KIB, "zstd"),
+                withKafkaClient(atRate(HEADLINE_RATE)),
+                keyed("keyed", THREE, 1_000, 100),
+                readByOneGroup(),
+                memory(),
+                withKafkaClient(tail("TLS, ", TLS)),
+                withKafkaClient(faultyDisk(DiskFault.SLOW, otherFlushModes().getFirst())));
     }
 
     private List<String> otherFlushModes() {
@@ -193,14 +194,16 @@ public record BenchCaseCatalog(BenchOptions options) {
     /** A JVM that has run for a while is larger, by its compiled code and by the part of its heap that it has used. */
     private static BenchCase memory() {
         return kafkaClient("memory after bulk traffic", THREE, ThroughputBenchmarks::memoryAfterBulk)
-                .warmedIfCold(ThroughputBenchmarks::writeAndReadTail);
+                .warmedBy(tail("", THREE).load());
     }
 
     private static BenchCase faultyDisk(DiskFault fault, String flushMode) {
         String name =
                 fault.name().toLowerCase(Locale.ROOT) + " disk" + (flushMode.equals("commit") ? "" : ", " + flushMode);
         return BenchCase.of(name, CLOUD, trial -> BrokerFailureBenchmarks.faultyDisk(trial, fault, flushMode))
-                .warmedBy(trial -> BrokerFailureBenchmarks.warmUpDisks(trial, flushMode));
+                .warmedBy(new BenchCase.Load(
+                        "a late disk, " + flushMode, trial -> BrokerFailureBenchmarks.warmUpDisks(trial, flushMode)))
+                .unsteady();
     }
 
     private static BenchCase readByOneGroup() {
@@ -209,39 +212,48 @@ public record BenchCaseCatalog(BenchOptions options) {
     }
 
     private static List<BenchCase> bulk() {
+        BenchCase plain = write("1 KiB", BenchPayload.KIB, "none");
         return List.of(
-                write("1 KiB", BenchPayload.KIB, "none").withRounds(5).within(130),
-                write("200 B", BenchPayload.SMALL, "none").within(45),
-                write("1 KiB, lz4", BenchPayload.KIB, "lz4").within(55),
-                write("1 KiB, zstd", BenchPayload.KIB, "zstd").within(50),
-                readByOneGroup().within(85),
+                writeKeyed().withKafkaFsync(),
+                kafkaClient(
+                        "write keyed, neither fsyncs",
+                        THREE,
+                        trial -> ThroughputBenchmarks.writeKeyed(
+                                trial, trial.brokers().flushModeSettings("os"))),
+                plain.withKafkaFsync().withRounds(5),
+                write("200 B", BenchPayload.SMALL, "none").withKafkaFsync().warmedBy(plain.load()),
+                write("1 KiB, lz4", BenchPayload.KIB, "lz4").withKafkaFsync(),
+                write("1 KiB, zstd", BenchPayload.KIB, "zstd").withKafkaFsync(),
+                readByOneGroup(),
                 BenchCase.of("read 1 KiB, five groups", THREE, trial -> ThroughputBenchmarks.read(trial, 5))
-                        .within(60));
+                        .warmedBy(readByOneGroup().load()));
+    }
+
+    private static BenchCase writeKeyed() {
+        return kafkaClient("write keyed", THREE, trial -> ThroughputBenchmarks.writeKeyed(trial, Map.of()))
+                .withRounds(5);
     }
 
     private static BenchCase write(String name, BenchPayload payload, String codec) {
         return BenchCase.of("write " + name, THREE, trial -> ThroughputBenchmarks.write(trial, payload, codec));
     }
 
-    /**
-     * Returns cases at rising rates, which each system runs until it cannot keep up. Later ones have small time
-     * budgets, because few systems get that far.
-     */
+    /** Returns cases at rising rates. Each system runs those up to the README's rate, and the others until it cannot keep up. */
     private List<BenchCase> rates() {
         List<BenchCase> steps = new ArrayList<>();
         for (int rate : options.numbers("RATES", "5000 25000 50000 75000 100000 150000 200000 300000")) {
-            BenchCase step = BenchCase.of(
-                    String.format(Locale.ROOT, "rate %,d/s", rate),
-                    THREE,
-                    trial -> LatencyBenchmarks.atRate(trial, rate));
+            BenchCase step = atRate(rate).warmedBy(atRate(HEADLINE_RATE).load());
             steps.add(
-                    steps.isEmpty()
-                            ? step.within(65)
-                            : step.following(steps.stream().map(BenchCase::name).toList())
-                                    .warmedIfCold()
-                                    .within(steps.size() < 5 ? 50 : 18));
+                    rate == HEADLINE_RATE
+                            ? step.withKafkaFsync().withRounds(5)
+                            : step.following(steps.stream().map(BenchCase::name).toList()));
         }
         return steps;
+    }
+
+    private static BenchCase atRate(int rate) {
+        return BenchCase.of(
+                String.format(Locale.ROOT, "rate %,d/s", rate), THREE, trial -> LatencyBenchmarks.atRate(trial, rate));
     }
 
     private List<BenchCase> keyed() {
@@ -264,7 +276,8 @@ public record BenchCaseCatalog(BenchOptions options) {
 
     private static BenchCase event(String name) {
         return BenchCase.of(name, THREE, BrokerFailureBenchmarks.event(name))
-                .warmedIfCold(BrokerFailureBenchmarks::warmUp);
+                .warmedBy(atRate(HEADLINE_RATE).load())
+                .unsteady();
     }
 
     private static BenchCase many(int brokers) {
@@ -300,6 +313,6 @@ public record BenchCaseCatalog(BenchOptions options) {
     }
 
     private static BenchCase withKafkaClient(BenchCase any) {
-        return any.only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT);
+        return any.only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_FSYNC, BenchmarkedSystem.KAFKA_CLIENT);
     }
 }

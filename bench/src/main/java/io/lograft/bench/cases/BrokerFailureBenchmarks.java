@@ -40,11 +40,6 @@ final class BrokerFailureBenchmarks {
 
     private BrokerFailureBenchmarks() {}
 
-    /** A fault would not warm the brokers, so this load has none. */
-    static void warmUp(BenchTrial trial) throws Exception {
-        LatencyBenchmarks.atRate(trial, 5_000);
-    }
-
     static BenchCase.Steps event(String name) {
         Fault fault = switch (name) {
             case "kill-leader", "kill-controller" -> BenchCluster::kill;
@@ -87,11 +82,15 @@ final class BrokerFailureBenchmarks {
         String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, brokers.flushModeSettings(flushMode));
         int victim = nonControllerLeader(brokers, topic, SLOW_DISKS.getAndIncrement());
         FixedRateLoad load = LatencyBenchmarks.start(trial, topic, WORKLOAD);
-        trial.watchCompilers(() -> measureWithoutLoss(load, () -> {
-            Thread.sleep(trial.options().time(4));
-            brokers.inject(victim, BenchCluster.DiskFault.STALLING);
-            Thread.sleep(trial.options().time(2));
-        }));
+        measureWithoutLoss(
+                load,
+                () -> trial.meter(() -> {
+                    long before = load.dueCount();
+                    Thread.sleep(trial.options().time(3));
+                    brokers.inject(victim, BenchCluster.DiskFault.STALLING);
+                    Thread.sleep(trial.options().time(2));
+                    return load.dueCount() - before;
+                }));
         brokers.repair();
     }
 

@@ -14,17 +14,21 @@ import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.LongFunction;
 
 /** The benchmark cases that produce or consume at full speed. */
 final class ThroughputBenchmarks {
     static final int PARTITIONS = 6;
     static final BenchClusterSpec RETAINING =
             new BenchClusterSpec(3, BenchClusterSpec.Hardware.LOCAL, Map.of("log.retention.check.interval.ms", "5000"));
+
+    private static final int KEYED_PARTITIONS = 48;
 
     /** It bounds what a round puts on the disk, however fast the machine is. */
     private static final long WRITTEN_BYTES_MAX = 1L << 30;
@@ -45,7 +49,23 @@ final class ThroughputBenchmarks {
                 writer,
                 payload::value,
                 WRITTEN_BYTES_MAX / payload.value(0).length,
-                trial.options().time(2.5)));
+                trial.options().time(3)));
+    }
+
+    /** Writes as most applications do: with keys, to many partitions, and with the defaults of Kafka's producer. */
+    static void writeKeyed(BenchTrial trial, Map<String, String> settings) throws Exception {
+        String topic = trial.newTopic(KEYED_PARTITIONS, settings);
+        BenchClientAdapter.Writer writer =
+                trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.DEFAULT));
+        LongFunction<byte[]> keys = number -> ("k" + number).getBytes(StandardCharsets.UTF_8);
+        // Kafka's followers need up to half a second to begin fetching a new partition, which must not count.
+        MaxThroughputLoad.write(writer, keys, BenchPayload.KIB::value, 20 * KEYED_PARTITIONS, Duration.ofMinutes(1));
+        trial.meter(() -> MaxThroughputLoad.write(
+                writer,
+                keys,
+                BenchPayload.KIB::value,
+                KIB_RECORDS_MAX,
+                trial.options().time(4)));
     }
 
     /**

@@ -21,6 +21,17 @@ public final class MaxThroughputLoad {
     public static long write(
             BenchClientAdapter.Writer writer, LongFunction<byte[]> values, long countMax, Duration timeMax)
             throws InterruptedException {
+        return write(writer, number -> null, values, countMax, timeMax);
+    }
+
+    /** Writes records with keys until the count or the time is reached, and returns the count of acknowledged records. */
+    public static long write(
+            BenchClientAdapter.Writer writer,
+            LongFunction<byte[]> keys,
+            LongFunction<byte[]> values,
+            long countMax,
+            Duration timeMax)
+            throws InterruptedException {
         Semaphore completions = new Semaphore(0);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         Consumer<Throwable> done = problem -> {
@@ -32,7 +43,8 @@ public final class MaxThroughputLoad {
         long endNs = System.nanoTime() + timeMax.toNanos();
         int count = 0;
         while (count < countMax && failure.get() == null && (count % 256 != 255 || System.nanoTime() - endNs < 0)) {
-            writer.send(null, values.apply(count++), done);
+            writer.send(keys.apply(count), values.apply(count), done);
+            count++;
         }
         while (completions.availablePermits() < count) {
             Thread.sleep(1);

@@ -53,9 +53,12 @@ public final class SdkLoadDriver implements BenchClientAdapter {
 
     @Override
     public Writer writer(String topic, Batching batching) {
-        Producer producer = cluster.producer(ProducerOptions.builder()
-                .batchBytes(batching.bytes())
-                .lingerMin(Duration.ofMillis(batching.lingerMs()))
+        ProducerOptions.Builder options = ProducerOptions.builder();
+        // Large batches are the SDK's default. That allows for compression, after which Kafka's client measures them.
+        if (batching.bytes() != Batching.LARGE.bytes()) {
+            options.batchBytes(batching.bytes());
+        }
+        Producer producer = cluster.producer(options.lingerMin(Duration.ofMillis(batching.lingerMs()))
                 .compression(Compression.valueOf(batching.compression().toUpperCase(Locale.ROOT)))
                 .build());
         return new Writer() {

@@ -10,6 +10,12 @@ import java.util.Optional;
  */
 public record BenchAim(String caseName, String figure, String system, double ratio) {
     static final List<BenchAim> ALL = List.of(
+            new BenchAim("write keyed", BenchSample.RATE, BenchSample.KAFKA_CLIENT, 1),
+            new BenchAim("write keyed", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.75),
+            new BenchAim("write 1 KiB, lz4", BenchSample.RATE, BenchSample.SDK, 1.25),
+            new BenchAim("write 1 KiB, zstd", BenchSample.RATE, BenchSample.SDK, 1.15),
+            new BenchAim("rate 25,000/s", BenchSample.P50, BenchSample.KAFKA_CLIENT, 0.7),
+            new BenchAim("rate 25,000/s", BenchSample.P99, BenchSample.KAFKA_CLIENT, 0.45),
             new BenchAim("slow disk, quorum", BenchSample.P99, BenchSample.KAFKA_CLIENT, 0.7),
             new BenchAim("keyed 1,000/s, 100 partitions", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.45),
             new BenchAim("keyed 1,000/s, 100 partitions", BenchSample.BROKER_CPU, BenchSample.SDK, 0.45),
@@ -29,7 +35,8 @@ public record BenchAim(String caseName, String figure, String system, double rat
     }
 
     private String row(BenchResults results) {
-        Optional<BenchMedianMinMax> ratios = results.ratiosToKafka(caseName, system, figure);
+        Optional<BenchMedianMinMax> ratios =
+                BenchMedianMinMax.of(results.ratios(caseName, system, BenchSample.KAFKA, figure));
         String kafkaMarks = BenchTableFormatter.marks(results, caseName, BenchSample.KAFKA);
         String measured = ratios.map(BenchMedianMinMax::text).orElse("")
                 + BenchTableFormatter.marks(results, caseName, system)

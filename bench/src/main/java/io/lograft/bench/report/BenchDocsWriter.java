@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Writes the benchmark's result tables into the manual and the README, between their markers, and draws the
@@ -60,25 +61,26 @@ public final class BenchDocsWriter {
         return text;
     }
 
-    /** Describes the oldest run, and then each later one with the cases that are from it. */
+    /** Describes the newest run, and then each one that differs from it, with its cases. */
     private static String runs(BenchResults results) {
-        StringBuilder text = new StringBuilder();
-        for (BenchSample note :
-                results.samples().stream().filter(BenchSample::isNote).toList()) {
-            text.append(text.isEmpty() ? "" : "\nThese cases are from a later run: " + note.system() + ".\n")
-                    .append(note.figure())
-                    .append('\n');
+        List<BenchSample> notes =
+                results.samples().stream().filter(BenchSample::isNote).toList();
+        if (notes.isEmpty()) {
+            return "";
         }
-        return text.toString();
+        String newest = notes.getLast().figure();
+        return notes.stream()
+                .filter(note -> !note.figure().equals(newest))
+                .map(note -> "\nThese cases are from an earlier run: " + note.system() + ".\n" + note.figure() + "\n")
+                .collect(Collectors.joining("", newest + "\n", ""));
     }
 
     static String readme(String page, BenchResults results) {
         return replace(
                 page,
                 "headlines",
-                "![Rates, CPU time and latency of Kafka and Lograft](docs/reference/benchmarks.svg)\n"
-                        + BenchTableFormatter.legend(BenchPlotRenderer.headlines(results)) + "\n"
-                        + BenchHeadlineMetric.summary(results));
+                "![Rates, CPU time and latency of Kafka and Lograft](docs/reference/benchmarks.svg)\n\n"
+                        + BenchHeadlineMetric.table(results) + "\n" + KafkaWinSummary.of(results));
     }
 
     static String replace(String page, String name, String content) {

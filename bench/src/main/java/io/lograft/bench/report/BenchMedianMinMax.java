@@ -21,10 +21,6 @@ public record BenchMedianMinMax(double median, double min, double max, int round
                 Locale.ROOT, value >= 99.95 || value == 0 ? "%,.0f" : value >= 9.995 ? "%.1f" : "%.2f", value);
     }
 
-    boolean overlaps(BenchMedianMinMax other) {
-        return min <= other.max && other.min <= max;
-    }
-
     String text() {
         return format(median) + (rounds == 1 ? "" : " (" + format(min) + "–" + format(max) + ")");
     }

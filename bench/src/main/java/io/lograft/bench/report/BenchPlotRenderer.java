@@ -2,28 +2,38 @@ package io.lograft.bench.report;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /** Draws benchmark results as SVG plots, on a white background so that they are readable on a dark page too. */
 final class BenchPlotRenderer {
-    private static final List<String> COLORS = List.of("#6b7280", "#56b4e9", "#0b5cad");
+    private static final Map<String, String> COLORS = Map.of(
+            BenchSample.KAFKA,
+            "#6b7280",
+            BenchSample.KAFKA_FSYNC,
+            "#c4c8cf",
+            BenchSample.KAFKA_CLIENT,
+            "#56b4e9",
+            BenchSample.SDK,
+            "#0b5cad");
+    private static final List<String> CURVES = List.of(BenchSample.KAFKA, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
     private static final int WIDTH = 760;
     private static final int GROUP_HEIGHT = 80;
     private static final int BAR_WIDTH_MAX = 280;
 
     private final StringBuilder svg = new StringBuilder();
 
-    private BenchPlotRenderer(String title, int height) {
+    private BenchPlotRenderer(List<String> systems, String title, int height) {
         add(
                 "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d' font-family='sans-serif' font-size='12'>",
                 WIDTH, height);
         add("<rect width='100%%' height='100%%' fill='white'/>");
         add("<text x='16' y='24' font-size='15' font-weight='bold'>%s</text>", escape(title));
-        for (int i = 0; i < COLORS.size(); i++) {
+        for (int i = 0; i < systems.size(); i++) {
             int x = 16 + i * 180;
-            add("<rect x='%d' y='38' width='12' height='12' fill='%s'/>", x, COLORS.get(i));
-            text(x + 18, 48, "start", BenchTableFormatter.SYSTEMS.get(i));
+            add("<rect x='%d' y='38' width='12' height='12' fill='%s'/>", x, COLORS.get(systems.get(i)));
+            text(x + 18, 48, "start", systems.get(i));
         }
     }
 
@@ -33,6 +43,7 @@ final class BenchPlotRenderer {
                 .filter(each -> results.cases("").contains(each.caseName()))
                 .toList();
         BenchPlotRenderer plot = new BenchPlotRenderer(
+                BenchHeadlineMetric.SYSTEMS,
                 "Lograft beside Kafka (less is better, unless it says otherwise)",
                 68 + GROUP_HEIGHT * Math.ceilDiv(headlines.size(), 2));
         for (int i = 0; i < headlines.size(); i++) {
@@ -42,8 +53,8 @@ final class BenchPlotRenderer {
     }
 
     private void bars(BenchResults results, BenchHeadlineMetric headline, int x, int top) {
-        text(x, top, "start", headline.title());
-        List<Optional<BenchMedianMinMax>> ranges = BenchTableFormatter.SYSTEMS.stream()
+        text(x, top, "start", headline.title() + (BenchSample.isRate(headline.figure()) ? " (more is better)" : ""));
+        List<Optional<BenchMedianMinMax>> ranges = BenchHeadlineMetric.SYSTEMS.stream()
                 .map(system -> results.of(headline.caseName(), system, headline.figure()))
                 .toList();
         double unit = BAR_WIDTH_MAX
@@ -55,13 +66,15 @@ final class BenchPlotRenderer {
                         .orElse(1);
         for (int i = 0; i < ranges.size(); i++) {
             int y = top + 7 + 16 * i;
-            String marks = BenchTableFormatter.marks(results, headline.caseName(), BenchTableFormatter.SYSTEMS.get(i));
+            String marks = BenchTableFormatter.marks(results, headline.caseName(), BenchHeadlineMetric.SYSTEMS.get(i));
             if (ranges.get(i).isEmpty()) {
                 text(x, y + 11, "start", marks);
                 continue;
             }
             BenchMedianMinMax range = ranges.get(i).get();
-            add("<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>", x, y, range.median() * unit, COLORS.get(i));
+            add(
+                    "<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>",
+                    x, y, range.median() * unit, COLORS.get(BenchHeadlineMetric.SYSTEMS.get(i)));
             add("<path d='M%.1f %dH%.1f' stroke='black'/>", x + range.min() * unit, y + 7, x + range.max() * unit);
             text(x + 6 + range.max() * unit, y + 11, "start", BenchMedianMinMax.format(range.median()) + marks);
         }
@@ -70,7 +83,7 @@ final class BenchPlotRenderer {
     /** Latency over the rate, which is the number in each case's name. The axis of latency is logarithmic. */
     static String latencies(BenchResults results, List<String> cases) {
         BenchPlotRenderer plot = new BenchPlotRenderer(
-                "Latency from end to end, ms (solid: p99, dashed: p50, hollow: could not keep up)", 420);
+                CURVES, "Latency from end to end, ms (solid: p99, dashed: p50, hollow: could not keep up)", 420);
         double rateMax =
                 cases.stream().mapToDouble(BenchPlotRenderer::rateOf).max().orElse(1);
         for (int ms = 1; ms <= 10_000; ms *= 10) {
@@ -86,7 +99,7 @@ final class BenchPlotRenderer {
                     String.format(Locale.ROOT, "%.0f", rateOf(caseName) / 1000));
         }
         plot.text(400, 408, "middle", "thousands of records a second");
-        for (String system : BenchTableFormatter.SYSTEMS) {
+        for (String system : CURVES) {
             plot.curve(results, cases, system, BenchSample.P99, xOf);
             plot.curve(results, cases, system, BenchSample.P50, xOf);
         }
@@ -95,7 +108,7 @@ final class BenchPlotRenderer {
 
     private void curve(
             BenchResults results, List<String> cases, String system, String figure, ToDoubleFunction<String> xOf) {
-        String color = COLORS.get(BenchTableFormatter.SYSTEMS.indexOf(system));
+        String color = COLORS.get(system);
         StringBuilder points = new StringBuilder();
         for (String caseName : cases) {
             results.of(caseName, system, figure).ifPresent(range -> {

@@ -12,15 +12,21 @@ import java.util.stream.Stream;
  * Queries and aggregates the samples of a benchmark run. Cases and metrics keep the order in which they were measured.
  */
 public record BenchResults(List<BenchSample> samples) {
-    /** A JVM counts as warm if its compilers take less than this share of the CPU time. */
-    public static final double QUIET_SHARE = 0.05;
-
-    /** A round is cold if the compilers took this share or more. */
-    private static final double COLD_SHARE = 2 * QUIET_SHARE;
+    /** A round is cold if the JIT compilers took this share of the CPU time or more. */
+    private static final double COLD_SHARE = 0.1;
 
     private static final String CASE_SEPARATOR = "; ";
-    private static final Set<String> MARKS =
-            Set.of(BenchSample.BEHIND, BenchSample.COMPILING, BenchSample.DISTURBED, BenchSample.FAILED);
+    private static final Set<String> MARKS = Set.of(
+            BenchSample.BEHIND,
+            BenchSample.COMPILING,
+            BenchSample.DISTURBED,
+            BenchSample.WARM_UP_UNFINISHED,
+            BenchSample.FAILED);
+
+    /** Returns whether the figures are those of a cold round. */
+    public static boolean isCold(Map<String, Double> figures) {
+        return figures.getOrDefault(BenchSample.COMPILING, 0.0) >= COLD_SHARE;
+    }
 
     /** Returns the names of the cases with this prefix. */
     public List<String> cases(String prefix) {
@@ -94,26 +100,21 @@ public record BenchResults(List<BenchSample> samples) {
                 .isPresent();
     }
 
-    long warmRounds(String caseName, String system) {
-        return samplesOf(caseName, system, BenchSample.COMPILING)
-                .filter(sample -> sample.value() < COLD_SHARE)
-                .count();
-    }
-
-    /** Whether the compilers were watched in this case. */
-    boolean wasWatched(String caseName, String system) {
-        return of(caseName, system, BenchSample.COMPILING).isPresent();
-    }
-
-    /** Returns the ratios of a system's figure to Kafka's, each of one round in which both were measured. */
-    Optional<BenchMedianMinMax> ratiosToKafka(String caseName, String system, String figure) {
-        Map<Integer, Double> kafka = samplesOf(caseName, BenchSample.KAFKA, figure)
+    /** Returns the ratios of a system's figure to a rival's, each of one round in which both were measured. */
+    double[] ratios(String caseName, String system, String rival, String figure) {
+        Map<Integer, Double> divisors = samplesOf(caseName, rival, figure)
                 .filter(sample -> sample.value() > 0)
                 .collect(Collectors.toMap(BenchSample::round, BenchSample::value));
-        return BenchMedianMinMax.of(samplesOf(caseName, system, figure)
-                .filter(sample -> kafka.containsKey(sample.round()))
-                .mapToDouble(sample -> sample.value() / kafka.get(sample.round()))
-                .toArray());
+        return samplesOf(caseName, system, figure)
+                .filter(sample -> divisors.containsKey(sample.round()))
+                .mapToDouble(sample -> sample.value() / divisors.get(sample.round()))
+                .toArray();
+    }
+
+    boolean hasRun(String caseName, String system) {
+        return samples.stream()
+                .anyMatch(sample ->
+                        sample.caseName().equals(caseName) && sample.system().equals(system));
     }
 
     boolean hasFailed(String caseName, String system) {

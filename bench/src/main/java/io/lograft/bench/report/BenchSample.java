@@ -5,6 +5,7 @@ import java.util.Locale;
 /** One measured value of one benchmark round, stored as one line of the results file. */
 public record BenchSample(String caseName, String system, int round, String figure, double value) {
     public static final String KAFKA = "Kafka";
+    public static final String KAFKA_FSYNC = "Kafka with fsync";
     public static final String KAFKA_CLIENT = "Lograft, Kafka's client";
     public static final String SDK = "Lograft, SDK";
 
@@ -27,7 +28,10 @@ public record BenchSample(String caseName, String system, int round, String figu
     /** A broker of the other system returned memory during the measurement, which takes CPU time. */
     public static final String DISTURBED = "disturbed";
 
-    /** The round ended with an error, or the run had no time left for it. */
+    /** The time for the warm-up ran out while the system was still getting faster. */
+    public static final String WARM_UP_UNFINISHED = "warm-up unfinished";
+
+    /** The round ended with an error. */
     public static final String FAILED = "failed";
 
     static final String NOTE = "note";

@@ -2,41 +2,64 @@ package io.lograft.bench.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats benchmark results as Markdown tables. The best median of each row is bold, whichever system has it. */
 public final class BenchTableFormatter {
-    static final List<String> SYSTEMS = List.of(BenchSample.KAFKA, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
+    /** The figures of a system, or their ratios to those of a rival. */
+    private record Column(String system, Optional<String> rival) {
+        static Column of(String system) {
+            return new Column(system, Optional.empty());
+        }
+
+        static Column ratio(String system, String rival) {
+            return new Column(system, Optional.of(rival));
+        }
+    }
+
+    private static final List<String> SYSTEMS =
+            List.of(BenchSample.KAFKA, BenchSample.KAFKA_FSYNC, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
+
+    private static final List<Column> COLUMNS = List.of(
+            Column.of(BenchSample.KAFKA),
+            Column.of(BenchSample.KAFKA_FSYNC),
+            Column.of(BenchSample.KAFKA_CLIENT),
+            Column.ratio(BenchSample.KAFKA_CLIENT, BenchSample.KAFKA),
+            Column.ratio(BenchSample.KAFKA_CLIENT, BenchSample.KAFKA_FSYNC),
+            Column.of(BenchSample.SDK),
+            Column.ratio(BenchSample.SDK, BenchSample.KAFKA));
 
     private static final String BEHIND = "†";
     private static final String COMPILING = "‡";
+    private static final String UNFINISHED = "§";
     private static final String FAILED = "✗";
 
     private BenchTableFormatter() {}
 
-    /** Has a row for each figure of each case, with the ratios to Kafka. */
+    /** Has a row for each figure of each case, with the median of the rounds' ratios to Kafka. */
     public static String table(BenchResults results, List<String> cases) {
-        StringBuilder table = new StringBuilder(row(List.of(
-                "case",
-                "figure",
-                BenchSample.KAFKA,
-                BenchSample.KAFKA_CLIENT,
-                "÷ Kafka",
-                BenchSample.SDK,
-                "÷ Kafka",
-                "rounds")));
-        table.append("|---|---|---:|---:|---:|---:|---:|---:|\n");
+        Predicate<String> hasRun = system -> cases.stream().anyMatch(name -> results.hasRun(name, system));
+        List<Column> columns = COLUMNS.stream()
+                .filter(column ->
+                        hasRun.test(column.system()) && column.rival().stream().allMatch(hasRun))
+                .toList();
+        List<String> titles = new ArrayList<>(List.of("case", "figure"));
+        columns.forEach(
+                column -> titles.add(column.rival().map(rival -> "÷ " + rival).orElse(column.system())));
+        titles.add("rounds");
+        StringBuilder table = new StringBuilder(row(titles) + "|---|---|" + "---:|".repeat(columns.size() + 1) + "\n");
         for (String caseName : cases) {
             List<String> figures = results.figures(caseName);
             String title = caseName;
             for (String figure : figures.isEmpty() ? List.of("") : figures) {
                 List<String> cells = new ArrayList<>(List.of(title, figure));
-                for (String system : SYSTEMS) {
-                    cells.add(cell(results, caseName, system, figure));
-                    if (!system.equals(BenchSample.KAFKA)) {
-                        cells.add(ratio(results, caseName, system, figure));
-                    }
+                for (Column column : columns) {
+                    cells.add(column.rival()
+                            .map(rival -> ratio(results, caseName, column.system(), rival, figure))
+                            .orElseGet(() -> cell(results, caseName, column.system(), figure)));
                 }
                 cells.add(String.valueOf(ranges(results, caseName, figure)
                         .mapToInt(BenchMedianMinMax::rounds)
@@ -60,6 +83,7 @@ public final class BenchTableFormatter {
     static String marks(BenchResults results, String caseName, String system) {
         return (results.isBehind(caseName, system) ? " " + BEHIND : "")
                 + (results.wasCompiling(caseName, system) ? " " + COMPILING : "")
+                + (results.of(caseName, system, BenchSample.WARM_UP_UNFINISHED).isPresent() ? " " + UNFINISHED : "")
                 + (results.hasFailed(caseName, system) ? " " + FAILED : "");
     }
 
@@ -76,13 +100,12 @@ public final class BenchTableFormatter {
     }
 
     /** The latency of a growing backlog depends on the length of the round, so it has no ratio. */
-    private static String ratio(BenchResults results, String caseName, String system, String figure) {
-        if (results.isBehind(caseName, system) || results.isBehind(caseName, BenchSample.KAFKA)) {
+    private static String ratio(BenchResults results, String caseName, String system, String rival, String figure) {
+        if (results.isBehind(caseName, system) || results.isBehind(caseName, rival)) {
             return "";
         }
-        return results.of(caseName, BenchSample.KAFKA, figure)
-                .filter(kafka -> kafka.median() > 0)
-                .flatMap(kafka -> results.of(caseName, system, figure).map(own -> own.median() / kafka.median()))
+        return BenchMedianMinMax.of(results.ratios(caseName, system, rival, figure))
+                .map(BenchMedianMinMax::median)
                 .map(BenchMedianMinMax::format)
                 .orElse("");
     }
@@ -101,7 +124,8 @@ public final class BenchTableFormatter {
                         BEHIND + " The system could not keep up with the rate.",
                         COMPILING
                                 + " The JIT compilers still took a tenth of the CPU time or more, in at least one round.",
-                        FAILED + " A round failed, or the run had no time left for it.")
+                        UNFINISHED + " The time for the warm-up ran out.",
+                        FAILED + " A round failed.")
                 .filter(line -> text.contains(line.substring(0, 1)))
                 .collect(Collectors.joining(" "));
         return legend.isEmpty() ? "" : "\n" + legend + "\n";

@@ -2,11 +2,14 @@ package io.lograft.bench.run;
 
 import io.lograft.bench.cluster.BenchClusterSpec;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One benchmark scenario. It is measured in several rounds, on each of the compared systems in turn.
  *
- * @param seconds this case's share of the run's time budget, in the subjects that have one
+ * @param warmUp the load that warms the cluster for this case. Cases that run the same code share one.
+ * @param isSteady false if the case runs code that no warm-up reaches, as a fault does
  * @param after the earlier cases whose load a system must have sustained to take part in this case
  */
 public record BenchCase(
@@ -15,8 +18,8 @@ public record BenchCase(
         Steps steps,
         List<BenchmarkedSystem> contenders,
         int rounds,
-        BenchWarmUpPlan warmUp,
-        int seconds,
+        Optional<Load> warmUp,
+        boolean isSteady,
         List<String> after) {
 
     /** One round for one contender. */
@@ -24,48 +27,52 @@ public record BenchCase(
         void run(BenchTrial trial) throws Exception;
     }
 
-    /** A case with a warm-up and three rounds, for all contenders. */
+    /** A load that warms a cluster. Loads with the same name are the same. */
+    public record Load(String name, Steps steps) {}
+
+    /** A case with a warm-up and three rounds, for Kafka as it comes and for Lograft with both clients. */
     public static BenchCase of(String name, BenchClusterSpec shape, Steps steps) {
-        BenchWarmUpPlan warmUp = new BenchWarmUpPlan(BenchWarmUpPlan.When.ALWAYS, steps);
-        return new BenchCase(name, shape, steps, List.of(BenchmarkedSystem.values()), 3, warmUp, 0, List.of());
+        List<BenchmarkedSystem> contenders =
+                List.of(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT, BenchmarkedSystem.SDK);
+        return new BenchCase(name, shape, steps, contenders, 3, Optional.of(new Load(name, steps)), true, List.of());
+    }
+
+    public Load load() {
+        return new Load(name, steps);
     }
 
     public BenchCase only(BenchmarkedSystem... allowed) {
-        List<BenchmarkedSystem> left =
-                contenders.stream().filter(List.of(allowed)::contains).toList();
-        return new BenchCase(name, shape, steps, left, rounds, warmUp, seconds, after);
+        return with(contenders.stream().filter(List.of(allowed)::contains).toList());
+    }
+
+    /** Also measures Kafka with an fsync for each write. The case must create its topics in each round. */
+    public BenchCase withKafkaFsync() {
+        return with(Stream.concat(contenders.stream(), Stream.of(BenchmarkedSystem.KAFKA_FSYNC))
+                .toList());
+    }
+
+    private BenchCase with(List<BenchmarkedSystem> systems) {
+        return new BenchCase(name, shape, steps, systems, rounds, warmUp, isSteady, after);
     }
 
     public BenchCase withRounds(int count) {
-        return new BenchCase(name, shape, steps, contenders, count, warmUp, seconds, after);
+        return new BenchCase(name, shape, steps, contenders, count, warmUp, isSteady, after);
     }
 
     public BenchCase withoutWarmUp() {
-        return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.NEVER, steps));
+        return new BenchCase(name, shape, steps, contenders, rounds, Optional.empty(), false, after);
     }
 
     /** Warms up with another load than the case's own. */
-    public BenchCase warmedBy(Steps load) {
-        return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.ALWAYS, load));
+    public BenchCase warmedBy(Load load) {
+        return new BenchCase(name, shape, steps, contenders, rounds, Optional.of(load), isSteady, after);
     }
 
-    public BenchCase warmedIfCold() {
-        return warmedIfCold(steps);
-    }
-
-    public BenchCase warmedIfCold(Steps load) {
-        return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.IF_COLD, load));
-    }
-
-    private BenchCase with(BenchWarmUpPlan plan) {
-        return new BenchCase(name, shape, steps, contenders, rounds, plan, seconds, after);
-    }
-
-    public BenchCase within(int share) {
-        return new BenchCase(name, shape, steps, contenders, rounds, warmUp, share, after);
+    public BenchCase unsteady() {
+        return new BenchCase(name, shape, steps, contenders, rounds, warmUp, false, after);
     }
 
     public BenchCase following(List<String> easier) {
-        return new BenchCase(name, shape, steps, contenders, rounds, warmUp, seconds, easier);
+        return new BenchCase(name, shape, steps, contenders, rounds, warmUp, isSteady, easier);
     }
 }

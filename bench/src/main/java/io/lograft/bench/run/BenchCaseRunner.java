@@ -12,12 +12,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -29,151 +29,148 @@ import java.util.stream.Collectors;
  * own case.
  */
 public final class BenchCaseRunner {
-    /** A run with a time budget begins no trial when it is so far beyond the end of its plan. */
-    private static final double OVERRUN_SECONDS_MAX = 180;
-
-    /** How far such a run may fall behind its plan before cases lose warm-up time, and again before they lose rounds. */
-    private static final double GRACE_SECONDS = 65;
+    /** How often a trial that is cold or disturbed is repeated. The last one counts, and the tables mark it if it is cold. */
+    private static final int REPEATS_MAX = 3;
 
     private static final String WARM_UP = "warm-up";
-    private static final double CLUSTER_START_SECONDS = 25;
-    private static final Duration BUDGETED_TRIAL_MAX = Duration.ofMinutes(3);
-    private static final Duration TRIAL_MAX = Duration.ofMinutes(30);
+    private static final Map<String, Double> FAILURE = Map.of(BenchSample.FAILED, 1.0);
+
+    private record LoadOnSystem(String load, BenchmarkedSystem system) {}
 
     private final BenchEnvironment workbench;
     private final BenchOptions options;
     private final BenchResultFile results;
+    private final Duration trialMax;
     private final long startNs = System.nanoTime();
+    private final Set<LoadOnSystem> failedWarmUps = new HashSet<>();
+    private final Set<LoadOnSystem> unfinishedWarmUps = new HashSet<>();
     private RunningBenchClusters clusters;
-    private boolean hasBudget;
-    private double budgetSeconds;
     private Optional<BenchProfiler> profiler = Optional.empty();
 
-    public BenchCaseRunner(BenchEnvironment workbench, BenchOptions options, BenchResultFile results) {
+    public BenchCaseRunner(
+            BenchEnvironment workbench, BenchOptions options, BenchResultFile results, Duration trialMax) {
+        this.trialMax = trialMax;
         this.workbench = workbench;
         this.options = options;
         this.results = results;
     }
 
-    /** Runs the cases. With a time budget, each keeps to its share, and leaves unused time to the next. */
-    public void run(List<BenchCase> cases, boolean withBudget) throws IOException, InterruptedException {
-        hasBudget = withBudget;
-        budgetSeconds = plannedSeconds(cases) + OVERRUN_SECONDS_MAX;
+    /** Runs the cases. Each gets all its rounds, however long that takes. */
+    public void run(List<BenchCase> cases) throws IOException, InterruptedException {
         if (options.has("PROFILE")) {
             profiler = Optional.of(new BenchProfiler(workbench));
         }
-        double planned = 0;
-        for (BenchCase next : cases) {
+        for (int i = 0; i < cases.size(); i++) {
+            BenchCase next = cases.get(i);
             if (clusters == null || !clusters.shape().equals(next.shape())) {
                 closeClusters();
                 clusters = new RunningBenchClusters(workbench, options, next.shape());
-                planned += CLUSTER_START_SECONDS;
             }
-            planned += next.seconds();
-            run(next, Math.clamp(now() + next.seconds(), planned, planned + GRACE_SECONDS));
+            measure(
+                    next,
+                    cases.stream()
+                            .skip(i)
+                            .takeWhile(each -> each.shape().equals(next.shape()))
+                            .toList());
             deleteTopics();
         }
         closeClusters();
     }
 
-    /** Returns the time that a run with a budget plans for these cases, and for starting their clusters. */
-    static double plannedSeconds(List<BenchCase> cases) {
-        double seconds = 0;
-        for (int i = 0; i < cases.size(); i++) {
-            boolean startsCluster =
-                    i == 0 || !cases.get(i).shape().equals(cases.get(i - 1).shape());
-            seconds += cases.get(i).seconds() + (startsCluster ? CLUSTER_START_SECONDS : 0);
+    /** Warms the clusters that are new, or were replaced after a failure, for all these cases. */
+    private void warmUp(List<BenchCase> cases) throws IOException, InterruptedException {
+        for (List<BenchmarkedSystem> cold = clusters.beginWarmUp(); !cold.isEmpty(); cold = clusters.beginWarmUp()) {
+            runPasses(new BenchWarmUp(cases, cold));
         }
-        return seconds;
     }
 
-    private void run(BenchCase current, double deadline) throws IOException, InterruptedException {
+    private void runPasses(BenchWarmUp warmUp) throws IOException, InterruptedException {
+        double deadline = now() + options.warmUpSecondsMax();
+        while (!warmUp.nextPass().isEmpty() && now() < deadline) {
+            for (List<BenchWarmUp.Trial> trials : warmUp.nextPass()) {
+                for (BenchWarmUp.Trial trial : trials) {
+                    trial.ended(attemptUnlessFailed(trial));
+                }
+                deleteTopics();
+            }
+        }
+        warmUp.nextPass().stream()
+                .flatMap(List::stream)
+                .forEach(trial -> unfinishedWarmUps.add(new LoadOnSystem(trial.load.name(), trial.system)));
+    }
+
+    /** A failure discards the cluster, so a load that has failed once must not end the next warm-up too. */
+    private Map<String, Double> attemptUnlessFailed(BenchWarmUp.Trial trial) throws IOException, InterruptedException {
+        LoadOnSystem key = new LoadOnSystem(trial.load.name(), trial.system);
+        if (failedWarmUps.contains(key)) {
+            return FAILURE;
+        }
+        Map<String, Double> figures = attempt(trial.load, trial.system, WARM_UP);
+        if (figures.equals(FAILURE)) {
+            failedWarmUps.add(key);
+        }
+        return figures;
+    }
+
+    private void measure(BenchCase current, List<BenchCase> ofThisCluster) throws IOException, InterruptedException {
         BenchResults earlier = new BenchResults(results.read());
         List<BenchmarkedSystem> contenders = new ArrayList<>(current.contenders());
         contenders.removeIf(each -> current.after().stream().anyMatch(easier -> earlier.isBehind(easier, each.title)));
-        BenchRoundPolicy policy = new BenchRoundPolicy(current.rounds(), hasBudget ? deadline : Double.MAX_VALUE);
-        double roundSeconds = 0;
-        for (int done = 0; policy.measuresAgain(done, now(), roundSeconds, GRACE_SECONDS); done++) {
-            warmUp(
-                    current,
-                    contenders,
-                    done,
-                    hasBudget
-                            ? new BenchRoundPolicy(current.rounds() - done, deadline)
-                            : new BenchRoundPolicy(0, now() + options.warmUpSecondsMax()));
-            double began = now();
+        for (int round = 1; round <= current.rounds(); round++) {
             for (BenchmarkedSystem contender : List.copyOf(contenders)) {
-                Map<String, Double> figures = attempt(current, current.steps(), contender, "round " + (done + 1));
-                if (figures.containsKey(BenchSample.DISTURBED)) {
-                    // Idle brokers return their memory only once after each burst.
-                    figures = attempt(current, current.steps(), contender, "round " + (done + 1));
+                if (current.warmUp().isPresent()) {
+                    warmUp(ofThisCluster);
+                    save(
+                            current,
+                            contender,
+                            round,
+                            marksOf(new LoadOnSystem(current.warmUp().get().name(), contender)));
                 }
-                save(current, contender, done + 1, figures);
+                Map<String, Double> figures = attempt(current.load(), contender, "round " + round);
+                for (int repeats = 0; repeats < REPEATS_MAX && isUnfit(current, figures); repeats++) {
+                    figures = attempt(current.load(), contender, "round " + round);
+                }
+                save(current, contender, round, figures);
                 if (figures.containsKey(BenchSample.FAILED)) {
                     contenders.remove(contender);
                 }
             }
-            roundSeconds = now() - began;
-            // Memory that a deleted topic has just freed is cheaper to write to, so each contender goes first in turn.
-            Collections.rotate(contenders, 1);
-        }
-    }
-
-    /** After one trial for each contender that needs it, the coldest goes next. Contenders that fail are removed. */
-    private void warmUp(BenchCase current, List<BenchmarkedSystem> contenders, int roundsDone, BenchRoundPolicy policy)
-            throws IOException, InterruptedException {
-        List<BenchmarkedSystem> warming = new ArrayList<>(contenders);
-        warming.removeIf(each -> !current.warmUp().isDue(roundsDone, clusters.isWarm(each)));
-        Map<BenchmarkedSystem, Double> compiling = new EnumMap<>(BenchmarkedSystem.class);
-        List<Double> seconds = new ArrayList<>();
-        while (!warming.isEmpty()) {
-            BenchmarkedSystem coldest = Collections.max(
-                    warming, Comparator.comparing(each -> compiling.getOrDefault(each, Double.MAX_VALUE)));
-            if (compiling.containsKey(coldest)
-                    && !policy.warmsAgain(compiling.get(coldest), now(), typicalSeconds(seconds) * contenders.size())) {
-                return;
-            }
-            double began = now();
-            Map<String, Double> figures = attempt(current, current.warmUp().steps(), coldest, WARM_UP);
-            seconds.add(now() - began);
-            compiling.put(coldest, figures.getOrDefault(BenchSample.COMPILING, 0.0));
-            if (figures.containsKey(BenchSample.FAILED)) {
-                save(current, coldest, 0, figures);
-                contenders.remove(coldest);
-                warming.remove(coldest);
-            } else {
-                clusters.markWarm(coldest);
+            // A trial can affect the next, so both the place and the predecessor of each contender change.
+            Collections.reverse(contenders);
+            if (round % 2 == 0 && contenders.size() > 2) {
+                Collections.rotate(contenders, 1);
             }
         }
     }
 
-    /** The first trials also start brokers and fill topics, so one of the shorter ones is the better estimate. */
-    private static double typicalSeconds(List<Double> seconds) {
-        return seconds.stream().sorted().toList().get((seconds.size() - 1) / 3);
+    private Map<String, Double> marksOf(LoadOnSystem warmUp) {
+        if (failedWarmUps.contains(warmUp)) {
+            return FAILURE;
+        }
+        return unfinishedWarmUps.contains(warmUp) ? Map.of(BenchSample.WARM_UP_UNFINISHED, 1.0) : Map.of();
     }
 
-    private Map<String, Double> attempt(
-            BenchCase current, BenchCase.Steps steps, BenchmarkedSystem contender, String round)
+    /** Looks only at the conditions of a trial, and never at its result. */
+    private static boolean isUnfit(BenchCase current, Map<String, Double> figures) {
+        return figures.containsKey(BenchSample.DISTURBED) || (current.isSteady() && BenchResults.isCold(figures));
+    }
+
+    private Map<String, Double> attempt(BenchCase.Load load, BenchmarkedSystem contender, String round)
             throws IOException, InterruptedException {
-        String label =
-                String.format(Locale.ROOT, "%4.0f s  %s; %s; %s: ", now(), current.name(), contender.title, round);
-        if (hasBudget && now() > budgetSeconds) {
-            System.err.println(label + "the run has no time left");
-            return Map.of(BenchSample.FAILED, 1.0);
-        }
+        String label = String.format(Locale.ROOT, "%4.0f s  %s; %s; %s: ", now(), load.name(), contender.title, round);
         Optional<BenchTrial.Profile> profile = profiler.filter(any -> !round.equals(WARM_UP))
                 .map(sampler ->
-                        new BenchTrial.Profile(sampler, current.name() + "; " + contender.shortName + "; " + round));
+                        new BenchTrial.Profile(sampler, load.name() + "; " + contender.shortName + "; " + round));
         BenchTrial trial = new BenchTrial(workbench, options, clusters, contender, profile);
         boolean hasSucceeded = completes(label, () -> {
-            steps.run(trial);
+            load.steps().run(trial);
             trial.end();
         });
         if (!hasSucceeded) {
             // The brokers may be in any state now. Without them, clients that hang end too.
             clusters.discard(contender);
             Thread.ofPlatform().daemon().start(new FutureTask<>(() -> completes(label, trial::closeResources)));
-            return Map.of(BenchSample.FAILED, 1.0);
+            return FAILURE;
         }
         System.err.println(label
                 + trial.figures().entrySet().stream()
@@ -189,15 +186,14 @@ public final class BenchCaseRunner {
             return null;
         });
         Thread thread = Thread.ofPlatform().daemon().start(task);
-        Duration limit = hasBudget ? BUDGETED_TRIAL_MAX : TRIAL_MAX;
         try {
-            task.get(limit.toSeconds(), TimeUnit.SECONDS);
+            task.get(trialMax.toSeconds(), TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
             report(label + "error", e.getCause());
         } catch (TimeoutException e) {
             e.setStackTrace(thread.getStackTrace());
-            report(label + "error: no end after " + limit.toSeconds() + " s", e);
+            report(label + "error: no end after " + trialMax.toSeconds() + " s", e);
             task.cancel(true);
         }
         return false;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** The environment variables that select and size the benchmark cases. An empty variable counts as unset. */
 public record BenchOptions(Map<String, String> variables) {
     private static final int SMOKE_SCALE_MAX = 10;
-    private static final int WARM_UP_SECONDS_MAX = 180;
+    private static final int WARM_UP_SECONDS_MAX = 900;
 
     public boolean has(String name) {
         return !text(name, "").isEmpty();
@@ -88,12 +88,14 @@ public record BenchOptions(Map<String, String> variables) {
     }
 
     private Set<BenchmarkedSystem> systems() {
-        return words("SYSTEMS", text("KAFKA_PEER", "").equals("none") ? "Lograft SDK" : "Kafka Lograft SDK").stream()
+        return words("SYSTEMS", text("KAFKA_PEER", "").equals("none") ? "Lograft SDK" : "Kafka Kafka+fsync Lograft SDK")
+                .stream()
                 .map(word -> Stream.of(BenchmarkedSystem.values())
                         .filter(contender -> contender.shortName.equals(word))
                         .findFirst()
-                        .orElseThrow(() ->
-                                new IllegalArgumentException("SYSTEMS may have Kafka, Lograft and SDK, not " + word)))
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "SYSTEMS may have Kafka, Kafka+fsync, Lograft and SDK, not " + word)))
+                .filter(system -> system != BenchmarkedSystem.KAFKA_FSYNC || !has("BASELINE"))
                 .collect(Collectors.toSet());
     }
 }

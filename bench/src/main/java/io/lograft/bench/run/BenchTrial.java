@@ -35,7 +35,9 @@ public final class BenchTrial {
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     /** Brokers delete a topic's files after they have responded, which must not affect the next trial. */
-    private static final Duration DELETION = Duration.ofMillis(600);
+    private static final Duration DELETION = Duration.ofMillis(550);
+
+    private static final Duration DELETION_PER_PARTITION = Duration.ofMillis(8);
 
     /** An idle broker whose memory falls by this much has collected its garbage. */
     private static final double RELEASE_MIB_MIN = 64;
@@ -48,6 +50,7 @@ public final class BenchTrial {
     private final Map<String, Double> figures = new LinkedHashMap<>();
     private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
     private final Set<String> ownTopics = new HashSet<>();
+    private int ownPartitions;
     private BenchClientAdapter driver;
 
     /** Work whose cost is measured. It returns the number of its records. */
@@ -136,6 +139,7 @@ public final class BenchTrial {
         String name = newName();
         createTopic(name, partitions, settings);
         ownTopics.add(name);
+        ownPartitions += partitions;
         return name;
     }
 
@@ -158,6 +162,9 @@ public final class BenchTrial {
         Map<String, String> all = new HashMap<>();
         if (options.has("MODE")) {
             all.putAll(brokers().flushModeSettings(options.text("MODE", "")));
+        }
+        if (contender == BenchmarkedSystem.KAFKA_FSYNC) {
+            all.put("flush.messages", "1");
         }
         all.putAll(settings);
         brokers().topics().create(name, partitions, all);
@@ -243,7 +250,9 @@ public final class BenchTrial {
         closeResources();
         if (!ownTopics.isEmpty()) {
             brokers().topics().delete(ownTopics);
-            Thread.sleep(DELETION);
+            Thread.sleep(DELETION.plus(DELETION_PER_PARTITION.multipliedBy(ownPartitions)));
+            // The file system would otherwise free the deleted blocks while the next system is measured.
+            workbench.run("sync", "-f", brokers().directory().toString());
         }
     }
 

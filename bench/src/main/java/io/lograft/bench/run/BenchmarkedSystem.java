@@ -3,11 +3,12 @@ package io.lograft.bench.run;
 import io.lograft.bench.report.BenchSample;
 
 /**
- * A combination of client and brokers that the benchmark measures: Kafka, Lograft with Kafka's client, or Lograft with
- * its SDK.
+ * A combination of client and brokers that the benchmark measures: Kafka as it comes or with fsync, and Lograft with
+ * Kafka's client or with its SDK.
  */
 public enum BenchmarkedSystem {
     KAFKA("Kafka", BenchSample.KAFKA),
+    KAFKA_FSYNC("Kafka+fsync", BenchSample.KAFKA_FSYNC),
     KAFKA_CLIENT("Lograft", BenchSample.KAFKA_CLIENT),
     SDK("SDK", BenchSample.SDK);
 
@@ -19,5 +20,9 @@ public enum BenchmarkedSystem {
     BenchmarkedSystem(String shortName, String title) {
         this.shortName = shortName;
         this.title = title;
+    }
+
+    public boolean hasKafkaBrokers() {
+        return this == KAFKA || this == KAFKA_FSYNC;
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Holds the benchmark's Kafka and Lograft clusters for one {@code BenchClusterSpec}. Each starts on first use. */
 final class RunningBenchClusters implements Closeable {
@@ -43,7 +44,7 @@ final class RunningBenchClusters implements Closeable {
     }
 
     private BenchCluster create(BenchmarkedSystem contender) throws IOException, InterruptedException {
-        if (contender != BenchmarkedSystem.KAFKA) {
+        if (!contender.hasKafkaBrokers()) {
             return new LograftBenchCluster(workbench, shape, options.text("CANDIDATE", "."));
         }
         return options.has("BASELINE")
@@ -68,13 +69,13 @@ final class RunningBenchClusters implements Closeable {
         return memory;
     }
 
-    /** Whether the contender has warmed up with the brokers that run now. */
-    boolean isWarm(BenchmarkedSystem contender) {
-        return warm.contains(contender);
-    }
-
-    void markWarm(BenchmarkedSystem contender) {
-        warm.add(contender);
+    /** Returns the contenders that need a warm-up. They count as warm from now on, until their brokers are discarded. */
+    List<BenchmarkedSystem> beginWarmUp() {
+        List<BenchmarkedSystem> cold = Stream.of(BenchmarkedSystem.values())
+                .filter(each -> !warm.contains(each))
+                .toList();
+        warm.addAll(cold);
+        return cold;
     }
 
     void discard(BenchmarkedSystem contender) throws IOException {
@@ -85,9 +86,9 @@ final class RunningBenchClusters implements Closeable {
         }
     }
 
-    /** Both clients of Lograft use the same brokers. */
+    /** Both clients of Lograft use the same brokers, and so does Kafka with and without fsync. */
     private static BenchmarkedSystem owner(BenchmarkedSystem contender) {
-        return contender == BenchmarkedSystem.KAFKA ? BenchmarkedSystem.KAFKA : BenchmarkedSystem.SDK;
+        return contender.hasKafkaBrokers() ? BenchmarkedSystem.KAFKA : BenchmarkedSystem.SDK;
     }
 
     @Override

@@ -54,7 +54,7 @@ final class BenchDocsWriterTest {
         results = new BenchResults(results.updatedBy(run("Friday.", "write b", "write c")));
 
         assertThat(BenchDocsWriter.manual(Files.readString(Path.of("../docs/reference/benchmarks.md")), results))
-                .contains("Monday.\n\nThese cases are from a later run: write b; write c.\nFriday.\n")
+                .contains("Friday.\n\nThese cases are from an earlier run: write a.\nMonday.\n")
                 .doesNotContain("Tuesday.");
     }
 

@@ -8,104 +8,86 @@ import io.lograft.bench.run.BenchOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BenchHeadlineMetricTest {
     private final List<BenchSample> samples = new ArrayList<>();
 
     @Test
-    void theSummaryNamesTheCasesThatEitherSystemWins() {
-        add("write 1 KiB", BenchSample.RATE, 100, 150);
-        add("write 1 KiB, zstd", BenchSample.RATE, 100, 110);
-        add("slow disk", BenchSample.P99, 10, 400);
+    void aLeadInEachRoundWinsEvenIfTheRangesOverlap() {
+        add("a", BenchSample.RATE, 100, 120, 200, 240, 50, 60);
+        add("a", BenchSample.P99, 100, 120, 200, 240, 50, 60);
 
-        assertThat(summary())
-                .contains(
-                        "**Lograft is ahead:** writing.",
-                        "**Neither is clearly ahead:** writing with zstd.",
-                        "**Kafka is ahead:** p99 just after one disk turns slow.",
-                        "**Not measured:** reading by one group,");
+        assertThat(verdict("a", BenchSample.RATE)).isEqualTo(BenchVerdict.LOGRAFT);
+        assertThat(verdict("a", BenchSample.P99)).isEqualTo(BenchVerdict.KAFKA);
     }
 
     @Test
-    void aSystemThatCouldNotKeepUpIsNotAhead() {
-        add("keyed 1,000/s, 100 partitions", BenchSample.P50, 10, 5);
-        add("keyed 1,000/s, 100 partitions", BenchSample.BEHIND, 0, 1);
+    void aWinnerNeedsATenthAndThreeQuartersOfTheRounds() {
+        add("small", BenchSample.RATE, 100, 109, 100, 109, 100, 109);
+        add("two of three", BenchSample.RATE, 1, 2, 1, 2, 2, 1);
+        add("four of five", BenchSample.RATE, 1, 2, 1, 2, 2, 1, 1, 2, 1, 2);
 
-        assertThat(summary()).contains("**Neither is clearly ahead:** p50 on a local disk.");
+        assertThat(verdict("small", BenchSample.RATE)).isEqualTo(BenchVerdict.LEVEL);
+        assertThat(verdict("two of three", BenchSample.RATE)).isEqualTo(BenchVerdict.LEVEL);
+        assertThat(verdict("four of five", BenchSample.RATE)).isEqualTo(BenchVerdict.LOGRAFT);
     }
 
     @Test
-    void neitherIsAheadIfTheRangesOverlap() {
-        add("write 1 KiB", BenchSample.RATE, 100, 150);
-        addRound("write 1 KiB", 4, BenchSample.RATE, 100, 99);
-        add("slow disk", BenchSample.P99, 10, 400);
-        addRound("slow disk", 4, BenchSample.P99, 400, 400);
+    void aSystemThatCouldNotKeepUpLoses() {
+        add("a", BenchSample.P50, 10, 5);
+        add("a", BenchSample.BEHIND, 0, 1);
 
-        assertThat(summary()).contains("**Neither is clearly ahead:** writing, p99 just after one disk turns slow.");
+        assertThat(verdict("a", BenchSample.P50)).isEqualTo(BenchVerdict.KAFKA);
     }
 
     @Test
-    void aVerdictNeedsThreeWarmRoundsOfEachSystem() {
-        add("write 1 KiB", BenchSample.RATE, 100, 150);
-        add("slow disk", BenchSample.P99, 10, 400);
-        samples.removeIf(sample -> sample.figure().equals(BenchSample.COMPILING) && sample.round() == 3);
-        addRound("write 1 KiB", 3, BenchSample.COMPILING, 0.1, 0);
-        addRound("slow disk", 3, BenchSample.COMPILING, 0, 0.1);
+    void lograftLosesACaseInWhichARoundHasFailed() {
+        add("a", BenchSample.P50, 10, 5);
+        samples.add(new BenchSample("a", BenchSample.KAFKA_CLIENT, 2, BenchSample.FAILED, 1));
 
-        assertThat(summary()).contains("three warm rounds:** writing, p99 just after one disk turns slow.");
+        assertThat(verdict("a", BenchSample.P50)).isEqualTo(BenchVerdict.KAFKA);
     }
 
     @Test
-    void aFurtherColdRoundDoesNotHideThatKafkaIsAhead() {
-        add("read 1 KiB, one group", BenchSample.BROKER_CPU, 4, 7);
-        addRound("read 1 KiB, one group", 4, BenchSample.BROKER_CPU, 5, 7);
-        addRound("read 1 KiB, one group", 4, BenchSample.COMPILING, 0.1, 0);
+    void aColdRoundIsMarkedAndStillHasAVerdict() {
+        add("kill-leader", BenchSample.LONGEST_WRITE, 900, 100);
+        add("kill-leader", BenchSample.COMPILING, 0.3, 0);
 
-        assertThat(summary()).contains("**Kafka is ahead:** brokers' CPU time for reads.");
+        assertThat(BenchHeadlineMetric.table(new BenchResults(samples)))
+                .contains("| 900 ‡ | – | 100 | Lograft |", "| – | – | – | not measured |");
     }
 
     @Test
-    void unwatchedCompilersOrTooFewRoundsPreventAVerdict() {
-        add("write 1 KiB", BenchSample.RATE, 100, 150);
-        samples.removeIf(sample -> sample.figure().equals(BenchSample.COMPILING));
-        add("slow disk", BenchSample.P99, 10, 400);
-        samples.removeIf(sample -> sample.caseName().equals("slow disk") && sample.round() == 3);
+    void theSentenceNamesEveryWinOfKafkaAlsoOutsideTheTable() {
+        add("read 1 KiB, one group", BenchSample.BROKER_CPU, 1, 2);
+        add("read 1 KiB, five groups", BenchSample.RATE, 2, 1);
+        add("write keyed", BenchSample.RATE, 1, 2);
+        add("a new case", BenchSample.P50, 1, 2);
 
-        assertThat(summary())
-                .contains(
-                        "did not watch the JIT compilers:** writing.",
-                        "three warm rounds:** p99 just after one disk turns slow.",
-                        "p99 just after one disk turned slow was 400 ms, and Kafka's was 10.0 ms.");
+        assertThat(KafkaWinSummary.of(new BenchResults(samples)))
+                .endsWith(": reads (CPU time, rate), a new case (latency).\n");
     }
 
     @Test
-    void theRunsOfTheManualHaveTheCaseOfEachHeadline() {
-        BenchCaseCatalog catalog = new BenchCaseCatalog(new BenchOptions(Map.of()));
-
-        assertThat(Stream.of(BenchCaseCatalog.DEFAULT, BenchCaseCatalog.PRODUCTION)
-                        .flatMap(each -> catalog.of(each).stream()))
+    void theDefaultRunHasTheCaseOfEachRow() {
+        assertThat(new BenchCaseCatalog(new BenchOptions(Map.of())).of(BenchCaseCatalog.DEFAULT))
+                .filteredOn(each -> each.after().isEmpty())
                 .map(BenchCase::name)
                 .containsAll(BenchHeadlineMetric.ALL.stream()
                         .map(BenchHeadlineMetric::caseName)
                         .toList());
     }
 
-    private String summary() {
-        return BenchHeadlineMetric.summary(new BenchResults(samples));
+    private BenchVerdict verdict(String caseName, String figure) {
+        return BenchVerdict.of(new BenchResults(samples), caseName, figure).orElseThrow();
     }
 
-    /** Adds three equal, warm rounds. */
-    private void add(String caseName, String figure, double kafka, double lograft) {
-        for (int round = 1; round <= 3; round++) {
-            addRound(caseName, round, figure, kafka, lograft);
-            addRound(caseName, round, BenchSample.COMPILING, 0.09, 0.09);
+    /** Adds a round for each pair of Kafka's and Lograft's figure. */
+    private void add(String caseName, String figure, double... pairs) {
+        for (int i = 0; i < pairs.length; i += 2) {
+            samples.add(new BenchSample(caseName, BenchSample.KAFKA, i / 2 + 1, figure, pairs[i]));
+            samples.add(new BenchSample(caseName, BenchSample.KAFKA_CLIENT, i / 2 + 1, figure, pairs[i + 1]));
         }
-    }
-
-    private void addRound(String caseName, int round, String figure, double kafka, double lograft) {
-        samples.add(new BenchSample(caseName, BenchSample.KAFKA, round, figure, kafka));
-        samples.add(new BenchSample(caseName, BenchSample.KAFKA_CLIENT, round, figure, lograft));
     }
 }

@@ -18,8 +18,8 @@ final class BenchTableFormatterTest {
 
         assertThat(table())
                 .contains(
-                        "| case | 1,000 records/s | 20.0 (10.0–30.0) |  |  | **40.0 (40.0–50.0)** | 2.00 | 3 |",
-                        "|  | p99, ms | **2.00** |  |  | 3.00 | 1.50 | 1 |");
+                        "| case | 1,000 records/s | 20.0 (10.0–30.0) | **40.0 (40.0–50.0)** | 2.00 | 3 |",
+                        "|  | p99, ms | **2.00** | 3.00 | 1.50 | 1 |");
     }
 
     @Test
@@ -29,7 +29,16 @@ final class BenchTableFormatterTest {
         add(BenchSample.SDK, BenchSample.P99, 3);
         add(BenchSample.SDK, BenchSample.BEHIND, 1, 0, 0);
 
-        assertThat(table()).contains("| 2.00 † |  |  | **3.00** |  |", "† The system could not keep up");
+        assertThat(table()).contains("| 2.00 † | **3.00** |  |", "† The system could not keep up");
+    }
+
+    @Test
+    void aRatioIsTakenWithinEachRoundAndToBothKindsOfKafka() {
+        add(BenchSample.KAFKA, BenchSample.RATE, 10, 20, 40);
+        add(BenchSample.KAFKA_FSYNC, BenchSample.RATE, 5, 5, 20);
+        add(BenchSample.KAFKA_CLIENT, BenchSample.RATE, 20, 10, 80);
+
+        assertThat(table()).contains("| ÷ Kafka | ÷ Kafka with fsync | rounds |", "| 2.00 | 4.00 | 3 |");
     }
 
     @Test
@@ -39,7 +48,7 @@ final class BenchTableFormatterTest {
 
         add(BenchSample.SDK, BenchSample.P50, 3);
         add(BenchSample.SDK, BenchSample.COMPILING, 0.3);
-        assertThat(table()).contains("| case | p50, ms | ✗ |  |  | 3.00 ‡ |");
+        assertThat(table()).contains("| case | p50, ms | ✗ | 3.00 ‡ |");
         assertThat(new BenchResults(samples).failedCases()).containsExactly("case");
     }
 

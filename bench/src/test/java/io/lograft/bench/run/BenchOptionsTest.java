@@ -22,21 +22,6 @@ final class BenchOptionsTest {
     }
 
     @Test
-    void theDefaultRunIsPlannedForLessThan25Minutes() {
-        assertThat(select(new BenchOptions(Map.of())).stream()
-                        .mapToInt(BenchCase::seconds)
-                        .sum())
-                .isLessThan(25 * 60);
-    }
-
-    @Test
-    void theAimsArePlannedForLessThan19Minutes() {
-        List<BenchCase> aims = new BenchCaseCatalog(new BenchOptions(Map.of())).of(BenchCaseCatalog.AIMS);
-
-        assertThat(BenchCaseRunner.plannedSeconds(aims)).isLessThan(19 * 60);
-    }
-
-    @Test
     void aSmokeRunDoesNotWriteTheManual() {
         assertThat(new BenchOptions(Map.of("RUNS", "5")).isFullRun()).isTrue();
         assertThat(new BenchOptions(Map.of("SCALE", "5")).isFullRun()).isFalse();
@@ -46,9 +31,7 @@ final class BenchOptionsTest {
     @Test
     void aCaseOfTheDefaultRunNeverMeasuresColdBrokersWhenItRunsAlone() {
         assertThat(select(new BenchOptions(Map.of())))
-                .allSatisfy(each -> assertThat(each.warmUp().isDue(0, false))
-                        .as(each.name())
-                        .isTrue());
+                .allSatisfy(each -> assertThat(each.warmUp()).as(each.name()).isPresent());
     }
 
     @Test
