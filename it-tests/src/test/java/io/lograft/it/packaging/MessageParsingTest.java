@@ -44,6 +44,7 @@ final class MessageParsingTest {
             Map.entry("ControllerToBrokerProbe.java", "the operating system"),
             Map.entry("ClientRpcSender.java", "the operating system"),
             Map.entry("DiskFault.java", "the operating system"),
+            Map.entry("ResourceShortage.java", "the operating system"),
             Map.entry("GrpcErrors.java", "gRPC"),
             Map.entry("GrpcChannelBuilders.java", "gRPC"),
             Map.entry("SchemaRegistryHttpClient.java", "the JDK"),
