@@ -77,6 +77,7 @@ public final class MetadataHandler implements KafkaRequestHandler {
             if (request.allowAutoTopicCreation()) {
                 createUnknown(call.caller(), response);
             }
+            omitUnresolvedIds(response);
         }
         long wallMs = call.caller().authorizer().clock().wallMs();
         for (MetadataResponseTopic topic : response.topics()) {
@@ -85,6 +86,17 @@ public final class MetadataHandler implements KafkaRequestHandler {
                     .ifPresent(sent -> call.connection().cachedTopics().described(sent, wallMs));
         }
         call.respond(response);
+    }
+
+    /**
+     * Java's consumer asks for the names of the topics that its pattern has matched. It would take the empty name of an
+     * error for the topic's name, and never read that topic. If the id is left out, it asks again. The cause may be a
+     * broker that lags, or a connection with an older token. Java's admin client reports a missing id as unknown, as it
+     * does any error for an id.
+     */
+    private static void omitUnresolvedIds(MetadataResponseData response) {
+        response.topics()
+                .removeIf(topic -> "".equals(topic.name()) && !topic.topicId().equals(Uuid.ZERO_UUID));
     }
 
     private void createUnknown(Caller caller, MetadataResponseData response) {

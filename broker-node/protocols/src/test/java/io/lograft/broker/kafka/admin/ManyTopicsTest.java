@@ -9,6 +9,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.ratis.MetadataRevision;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -31,11 +32,11 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request about many topics is served as one. */
@@ -122,11 +123,21 @@ final class ManyTopicsTest {
         assertThat(broker.submitted()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @NullAndEmptySource
-    void anUnknownIdIsNotTakenForANameToCreate(String name) {
+    @Test
+    void javasConsumerGetsNoEmptyNameForAnUnknownId() {
+        MetadataRequest request =
+                MetadataRequest.Builder.forTopicIds(Set.of(new Uuid(404, 404))).build();
+        request.data().setAllowAutoTopicCreation(true);
+
+        assertThat(((MetadataResponseData) broker.ask(ApiKeys.METADATA, request.data())).topics())
+                .isEmpty();
+        assertThat(broker.submitted()).isEmpty();
+    }
+
+    @Test
+    void anUnknownIdIsNotTakenForANameToCreate() {
         MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(true);
-        request.topics().add(new MetadataRequestTopic().setName(name).setTopicId(new Uuid(404, 404)));
+        request.topics().add(new MetadataRequestTopic().setName(null).setTopicId(new Uuid(404, 404)));
 
         assertThat(((MetadataResponseData) broker.ask(ApiKeys.METADATA, request)).topics())
                 .singleElement()
