@@ -121,6 +121,16 @@ test("a group's offsets are reset and deleted, and then the group", async () => 
   assert.deepEqual(await boss.column(1), ["billing", "invoicing"]);
 });
 
+test("a group of tokens gets a role, and loses it", async () => {
+  await begin("users", "Give roles to a group", "add-group", { group: "/eve", roles: "admin" });
+  await refused({ group: "/support" }, "at least one role");
+  await submit({ roles: "viewer" });
+  await row(/^Group:\/support none viewer/);
+  await press("Set the roles of Group:/support");
+  await submit({ roles: "" });
+  await gone("Group:/support");
+});
+
 test("a user is created, and gets a role, a password and a block", async () => {
   const user = { user: USER };
   await begin("users", "Create user", "create-user", { user: "eve", password: "x" });

@@ -32,16 +32,17 @@ const QUOTAS = {
  * @param {Name} name
  * @param {(denial: string | null) => Action} add
  * @param {(answer: Answers[Name]) => Content} list
+ * @param {Action[]} more further buttons at the top
  * @returns {Page}
  */
-function accessPage(name, add, list) {
+function accessPage(name, add, list, ...more) {
   return (params, left) => {
     const { failure, part } = feed(name, params, left);
     return [
       heading(
         "Access",
         "",
-        part(({ denial }) => [actions({ ...add(denial), isMain: true })]),
+        part(({ denial }) => [actions({ ...add(denial), isMain: true }, ...more.map((what) => ({ ...what, denial })))]),
       ),
       tabs(TABS, name, {}),
       search(name, {}, field("Text", "filter", params)),
@@ -66,6 +67,10 @@ const change = (path, fixed, done) => (values) => ask(path, { ...values, ...fixe
 
 const password = () => field("Password", "password", {}, "new-password");
 
+/** @param {string[]} roles */
+const rolesField = (roles) =>
+  field("Roles, with commas", "roles", { roles: roles.join(", ") }, "text", "admin, operator, viewer");
+
 export const users = accessPage(
   "users",
   (denial) => ({
@@ -87,10 +92,23 @@ export const users = accessPage(
       },
       "No users.",
     ),
+  {
+    label: "Add group",
+    title: "Give roles to a group",
+    fields: () => [field("Group, as the tokens spell it", "group", {}, "text", "/billing"), rolesField([])],
+    run: change("add-group", {}, "The group has the roles."),
+  },
 );
 
 /** @param {User} one @returns {Action[]} */
 function userActions({ user, roles, blocked }) {
+  const setRoles = {
+    label: "Set roles",
+    title: `Set the roles of ${user}`,
+    fields: () => [rolesField(roles)],
+    run: change("set-roles", { user }, "The roles are set."),
+  };
+  if (user.startsWith("Group:")) return [setRoles];
   return [
     {
       label: "Set password",
@@ -101,14 +119,7 @@ function userActions({ user, roles, blocked }) {
       ],
       run: change("set-password", { user }, "The password is set."),
     },
-    {
-      label: "Set roles",
-      title: `Set the roles of ${user}`,
-      fields: () => [
-        field("Roles, with commas", "roles", { roles: roles.join(", ") }, "text", "admin, operator, viewer"),
-      ],
-      run: change("set-roles", { user }, "The roles are set."),
-    },
+    setRoles,
     blocked
       ? { label: "Unblock", title: `Unblock ${user}`, run: change("unblock-user", { user }, `${user} is unblocked.`) }
       : {

@@ -1,13 +1,29 @@
 // Signing in and out. The broker keeps the session, and the browser a cookie that no script can read.
 import { button, el, field, form } from "./elements.js";
 import { ask, attempt } from "./requests.js";
+import {
+  finishSignOn,
+  forgetSignOn,
+  issuerSettings,
+  leaveForIssuer,
+  mayLeaveUnasked,
+  signOutEverywhere,
+} from "./sign-on.js";
+
+/** Why the last sign-in has failed. A return from the issuer can fail before there is a page to say so. */
+const failure = el("div");
+
+/** Completes a single sign-on that is under way. */
+export function resumeSignIn() {
+  return attempt(failure, finishSignOn);
+}
 
 /** The page that stands in place of any other until the broker knows who asks. */
 export function signIn() {
-  const failure = el("div");
   /** @param {string} authorization */
   const send = (authorization) =>
     attempt(failure, async () => {
+      forgetSignOn();
       await ask("sign-in", {}, "POST", { authorization });
       location.reload();
     });
@@ -17,6 +33,7 @@ export function signIn() {
       { class: "sign-in" },
       el("h1", {}, "Sign in"),
       failure,
+      singleSignOn(),
       form(
         "Sign in",
         ({ user, password }) => send(`Basic ${base64(`${user}:${password}`)}`),
@@ -28,13 +45,39 @@ export function signIn() {
   ];
 }
 
-/** Shows who is signed in, if anybody. @param {Element} place */
-export async function showAccount(place) {
-  // The page itself asks too, and shows why the broker does not answer.
-  const { user } = await ask("access").catch(() => ({ user: "" }));
-  const failure = el("span");
-  const signOut = () => attempt(failure, () => ask("sign-out", {}, "POST").then(() => location.reload()));
-  if (user) place.append(button(`Sign out ${user}`, signOut), failure);
+/** A place that gets a button if the broker has single sign-on. */
+function singleSignOn() {
+  const place = el("div");
+  const settingsFailure = el("div");
+  const leave = () => attempt(failure, leaveForIssuer);
+  void attempt(settingsFailure, async () => {
+    if (!(await issuerSettings())) return;
+    place.append(form("Use single sign-on", leave));
+    if (!failure.hasChildNodes() && mayLeaveUnasked()) await leave();
+  });
+  return el("div", {}, settingsFailure, place);
+}
+
+/** Asks who is signed in. The page itself asks too, and shows why the broker does not answer. */
+export function currentUser() {
+  return ask("access").catch(() => null);
+}
+
+/** Shows who is signed in, if anybody, with their groups and roles. @param {Element} place @param {CurrentUser | null} who */
+export function showAccount(place, who) {
+  if (!who?.user) return;
+  const signOutFailure = el("span");
+  const signOut = () => attempt(signOutFailure, () => signOutEverywhere(() => ask("sign-out", {}, "POST")));
+  const rights = el("div", { class: "rights faint" });
+  const details = el("details", {}, el("summary", {}, "Your roles"), rights);
+  // A renewed token may have other groups.
+  const showRights = async () => {
+    const { roles, groups } = await ask("access");
+    const lines = [`Roles: ${roles.join(", ") || "none"}`, `Groups: ${groups.join(", ") || "none"}`];
+    rights.replaceChildren(...lines.map((line) => el("p", {}, line)));
+  };
+  details.addEventListener("toggle", () => details.open && attempt(signOutFailure, showRights));
+  place.append(details, button(`Sign out ${who.user}`, signOut), signOutFailure);
 }
 
 /** @param {string} text */

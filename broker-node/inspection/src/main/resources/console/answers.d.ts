@@ -5,6 +5,7 @@
 interface Answers {
   "access": CurrentUser;
   "acls": AclList;
+  "add-group": Done;
   "add-voter": Done;
   "balance": BalancePage;
   "begin-maintenance": Done;
@@ -68,6 +69,7 @@ interface Answers {
   "set-quota": Done;
   "set-roles": Done;
   "sign-in": Done;
+  "sign-in-options": SignInOptions;
   "sign-out": Done;
   "storage": StoragePage;
   "subject": SubjectPage;
@@ -242,9 +244,19 @@ type ConsoleRecordView = {
   headerCount: number;
   death: DeadLetterDetails | null;
 };
+type ConsoleSignOn = {
+  issuer: string;
+  clientId: string;
+  scope: string;
+  authorizationUrl: string;
+  tokenUrl: string;
+};
 type CurrentUser = {
   mayChange: boolean;
+  maySeeCluster: boolean;
   user: string;
+  groups: string[];
+  roles: string[];
 };
 type DeadLetterDetails = {
   reason: string;
@@ -660,6 +672,9 @@ type Sickness = {
   description: string;
   sinceMs: number;
   next: string | null;
+};
+type SignInOptions = {
+  singleSignOn: ConsoleSignOn | null;
 };
 type SkippedByGroup = {
   name: string;

@@ -1,5 +1,5 @@
 // Shows the page that the address names, and listens to keys and to the choice of colours.
-import { showAccount, signIn } from "./account.js";
+import { currentUser, resumeSignIn, showAccount, signIn } from "./account.js";
 import { el, link, pill } from "./elements.js";
 import { amount } from "./format.js";
 import { MENU } from "./pages.js";
@@ -20,12 +20,13 @@ const menu = Object.entries(MENU).map(([text, pages], index) => ({
 }));
 let visit = new AbortController();
 let isUnknown = false;
+let firstPage = "cluster";
 
 function show() {
   visit.abort();
   visit = new AbortController();
   document.querySelector("dialog")?.remove();
-  const [name, query] = (location.hash.slice(1) || "cluster").split("?");
+  const [name, query] = (location.hash.slice(1) || firstPage).split("?");
   const entry = menu.find(({ pages }) => pages.has(name));
   const page = isUnknown ? signIn : (entry?.pages.get(name) ?? (() => [el("h1", {}, "No such page")]));
   main.replaceChildren(el("div", {}, ...page(Object.fromEntries(new URLSearchParams(query)), visit.signal)));
@@ -72,10 +73,13 @@ function askWho() {
 
 document.documentElement.style.colorScheme = localStorage.getItem("colours") ?? "";
 document.getElementsByTagName("nav")[0].append(...menu.map(({ tab }) => tab));
+await resumeSignIn();
 addEventListener("unknown-user", askWho, { once: true });
 addEventListener("hashchange", show);
 addEventListener("keydown", onKey);
 document.getElementById("theme")?.addEventListener("click", changeColours);
-show();
-void showAccount(/** @type {HTMLElement} */ (document.getElementById("account")));
+const who = currentUser();
+if (!location.hash && (await who)?.maySeeCluster === false) firstPage = "topics";
+if (!isUnknown) show();
+void who.then((user) => showAccount(/** @type {HTMLElement} */ (document.getElementById("account")), user));
 void repeat(showHealth, HEALTH_MS, new AbortController().signal);

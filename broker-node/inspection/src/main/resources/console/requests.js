@@ -1,5 +1,6 @@
 // Asks the broker, once or for as long as a page is open.
 import { address, el, trouble } from "./elements.js";
+import { renewIfDue, renewIfLost } from "./sign-on.js";
 
 /** @import { Content, Params } from "./elements.js" */
 /** @typedef {(params: Params, left: AbortSignal) => Content[]} Page */
@@ -21,9 +22,14 @@ export async function ask(path, params = {}, method = "GET", headers = {}) {
   if (String(body).length > BODY_BYTES_MAX) {
     throw new Error("This is more than the 64 KiB that the console sends at once. Use the command line.");
   }
-  const answer = await fetch(address(`api/${path}`, body ? {} : params), { method, headers, body }).catch((cause) => {
-    throw new Error("The broker does not answer.", { cause });
-  });
+  const send = () =>
+    fetch(address(`api/${path}`, body ? {} : params), { method, headers, body }).catch((cause) => {
+      throw new Error("The broker does not answer.", { cause });
+    });
+  await renewIfDue();
+  let answer = await send();
+  // The broker has done nothing for an unknown user, so even a change can be repeated.
+  if (answer.status === 401 && (await renewIfLost())) answer = await send();
   if (answer.status === 401) dispatchEvent(new Event("unknown-user"));
   if (!answer.ok) throw Object.assign(new Error(await answer.text()), { status: answer.status });
   return answer.json();

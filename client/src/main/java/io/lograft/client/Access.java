@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
+import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.DescribeAccessRequest;
 import io.lograft.proto.v1.DescribeSecurityRequest;
 import io.lograft.proto.v1.ExplainAccessRequest;
@@ -31,8 +32,15 @@ public final class Access {
      *
      * @param isEnforced false if the broker accepts requests that the ACLs deny
      * @param nearMisses ACLs that would change the decision, but differ from the request in one respect
+     * @param roles the user's roles, each as "NAME" or "NAME (through Group:GROUP)"
      */
-    public record Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {}
+    public record Explanation(
+            boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses, List<String> roles) {
+        /** Creates the explanation for a user who has no roles. */
+        public Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {
+            this(isAllowed, isEnforced, reason, nearMisses, List.of());
+        }
+    }
 
     /**
      * The security state of one broker.
@@ -125,25 +133,44 @@ public final class Access {
      * @param host the user's IP address; empty for that of this client
      */
     public Explanation explain(String user, Operation operation, Resource resource, String host) {
-        ExplainAccessResponse response = explainAccess(user, operation, resource, host);
+        return explain(user, List.of(), operation, resource, host);
+    }
+
+    /**
+     * Returns whether a broker would authorize this operation for a token with these groups, and why.
+     *
+     * @param user empty for a member of the groups who has no ACLs or roles of their own
+     * @param groups as the token spells them, without {@code Group:}
+     * @param host the user's IP address; empty for that of this client
+     */
+    public Explanation explain(
+            String user, Collection<String> groups, Operation operation, Resource resource, String host) {
+        ExplainAccessResponse response = explainAccess(user, groups, operation, resource, host);
+        if (response.getGroupCount() != groups.size()) {
+            throw new LograftException(
+                    ErrorCode.UNSUPPORTED_VERSION, "a broker before version 0.7.0 knows no groups of tokens");
+        }
         return new Explanation(
                 response.getAllowed(),
                 response.getEnforced(),
                 response.getReason(),
-                List.copyOf(response.getNearMissesList()));
+                List.copyOf(response.getNearMissesList()),
+                List.copyOf(response.getRolesList()));
     }
 
     /** Returns whether the user is among {@code super.users}, and not blocked. */
     public boolean isSuperUser(String user) {
-        ExplainAccessResponse response = explainAccess(user, Operation.ALTER, Resource.CLUSTER, "");
+        ExplainAccessResponse response = explainAccess(user, List.of(), Operation.ALTER, Resource.CLUSTER, "");
         return LegacyBrokerMessages.isSuperUser(response);
     }
 
-    private ExplainAccessResponse explainAccess(String user, Operation operation, Resource resource, String host) {
+    private ExplainAccessResponse explainAccess(
+            String user, Collection<String> groups, Operation operation, Resource resource, String host) {
         return calls.callAndWait(
                 SecurityServiceGrpc.getExplainAccessMethod(),
                 ExplainAccessRequest.newBuilder()
                         .setUser(user)
+                        .addAllGroups(groups)
                         .setOperation(operation.word())
                         .setResource(resource.toString())
                         .setHost(host)

@@ -169,6 +169,15 @@ public final class Credentials {
         return with(CallHeaders.key(name).name(), () -> value);
     }
 
+    /** Returns a copy that adds these headers to every call, as {@link #withHeader} adds one. */
+    public Credentials withHeaders(Map<String, String> values) {
+        Credentials copy = this;
+        for (Map.Entry<String, String> header : values.entrySet()) {
+            copy = copy.withHeader(header.getKey(), header.getValue());
+        }
+        return copy;
+    }
+
     private Credentials withBasic(String user, Supplier<String> password) {
         return withSecret(() -> "Basic "
                 + Base64.getEncoder().encodeToString((user + ":" + password.get()).getBytes(StandardCharsets.UTF_8)));

@@ -111,10 +111,15 @@ public final class Lograft implements AutoCloseable {
      * thread, connections and metadata. Close it before this client; that closes only its own producers and consumers.
      */
     public Lograft withHeader(String name, String value) {
+        return withHeaders(Map.of(name, value));
+    }
+
+    /** Returns a client that adds these headers to its calls, as {@link #withHeader} adds one. */
+    public Lograft withHeaders(Map<String, String> headers) {
         checkOpen();
         return new Lograft(
                 options,
-                new Session(session, Credentials.none().withHeader(name, value).forChannels()),
+                new Session(session, Credentials.none().withHeaders(headers).forChannels()),
                 flushesAtExit);
     }
 

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 public final class Names {
     public static final String USER = "User:";
     public static final String ROLE = "Role:";
+    /** Begins the name of a role's member that is a group in the users' tokens. ACLs cannot name a group. */
+    public static final String GROUP = "Group:";
     /** In a rule: every user, every host, or every resource of a type. */
     public static final String ANY = "*";
     /** The user name of an unauthenticated caller. */

@@ -10,6 +10,8 @@ public final class CallHeaders {
     public static final Metadata.Key<String> CLIENT_ID = key("lograft-client-id");
     /** The user for whom a broker calls. Refused from callers that are not brokers. */
     public static final Metadata.Key<String> ON_BEHALF_OF = key("lograft-on-behalf-of");
+    /** Beside {@link #ON_BEHALF_OF}: the groups in that user's token. */
+    public static final Metadata.Key<String> CALLERS_GROUPS = key("lograft-groups");
     /** Beside {@link #ON_BEHALF_OF}: the calling broker has counted the call for quotas. */
     public static final Metadata.Key<String> CHARGED = key("lograft-charged");
     /** The id of a broker that calls without TLS while its cluster becomes secure. */

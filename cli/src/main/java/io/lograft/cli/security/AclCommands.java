@@ -93,7 +93,8 @@ final class AclCommands {
             })
     static final class Grant extends SecuritySubcommand {
         /** Matches mistyped principal prefixes, which the broker would take as part of a user's name. */
-        private static final Pattern MISTYPED_PRINCIPAL = Pattern.compile("(?!User:|Role:)(?i:user|role|group):");
+        private static final Pattern MISTYPED_PRINCIPAL =
+                Pattern.compile("(?!User:|Role:|Group:)(?i:user|role|group):");
 
         @Mixin
         private AclOptions rules;
@@ -175,10 +176,24 @@ final class AclCommands {
             name = "explain",
             description =
                     "Explain whether a user may do something, which ACL decides that, and which ACLs nearly apply.",
-            footer = {"", "Example:", "  lograft security explain alice write topic:orders"})
+            footer = {
+                "",
+                "Examples:",
+                "  lograft security explain alice write topic:orders",
+                "  lograft security explain alice read topic:orders --token-group /billing"
+            })
     static final class Explain extends SecuritySubcommand {
-        @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+        @Parameters(
+                index = "0",
+                paramLabel = "USER",
+                description = "The user's name, or Group:NAME for any member of a group.")
         private String name;
+
+        @Option(
+                names = "--token-group",
+                paramLabel = "NAME",
+                description = "The user signs in with a token that lists this group. Repeat it for several.")
+        private List<String> tokenGroups = new ArrayList<>();
 
         @Parameters(index = "1", paramLabel = "OPERATION", description = "As for grant.")
         private String operation;
@@ -195,12 +210,26 @@ final class AclCommands {
 
         @Override
         void run(CliContext context) {
-            Access.Explanation found =
-                    access().explain(Names.user(name), Operation.parse(operation), Resource.parse(resource), host);
-            record Explained(boolean allowed, boolean enforced, String reason, List<String> nearMisses) {}
+            boolean isGroup = name.startsWith(Names.GROUP);
+            List<String> groups = Stream.concat(isGroup ? Stream.of(name) : Stream.empty(), tokenGroups.stream())
+                    .map(group -> group.replaceFirst("^" + Names.GROUP, ""))
+                    .toList();
+            Access.Explanation found = access().explain(
+                            isGroup ? "" : Names.user(name),
+                            groups,
+                            Operation.parse(operation),
+                            Resource.parse(resource),
+                            host);
+            record Explained(
+                    boolean allowed, boolean enforced, String reason, List<String> nearMisses, List<String> roles) {}
             context.print(CliCommandResult.of(
-                    new Explained(found.isAllowed(), found.isEnforced(), found.reason(), found.nearMisses()), out -> {
+                    new Explained(
+                            found.isAllowed(), found.isEnforced(), found.reason(), found.nearMisses(), found.roles()),
+                    out -> {
                         out.println((found.isAllowed() ? "allowed: " : "denied: ") + found.reason());
+                        if (!found.roles().isEmpty()) {
+                            out.println("roles: " + String.join(", ", found.roles()));
+                        }
                         found.nearMisses().forEach(miss -> out.println("nearly: " + miss));
                         if (!found.isEnforced()) {
                             out.println(

@@ -156,7 +156,8 @@ final class UserCommands extends ParentOnlyCommand {
 
     @Command(
             name = "list",
-            description = "List the users who have a password, a role, an ACL, a quota or a block.",
+            description =
+                    "List the users who have a password, a role, an ACL, a quota or a block, and the groups that have a role.",
             footer = {"", "Example:", "  lograft security user list"})
     static final class Listing extends SecuritySubcommand {
         @Override

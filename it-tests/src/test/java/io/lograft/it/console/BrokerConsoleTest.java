@@ -1,13 +1,10 @@
 package io.lograft.it.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.lograft.it.fixtures.BrowserScripts;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,11 +38,8 @@ class BrokerConsoleTest {
         admin.sees("broker list", "3 .*fenced");
         admin.runs("topic create orders -p 1 -r 2 -c min.insync.replicas=2");
 
-        assertThat(node.with("CONSOLE", "https://" + brokers.httpAddress(1))
-                        .with("USERS", files + "/users")
-                        .run(Duration.ofMinutes(10), "node", "--test-reporter=tap", "brokers.test.js")
-                        .orFail())
-                .contains("# fail 0")
-                .doesNotContain("# pass 0");
+        BrowserScripts.assertPass(
+                node.with("CONSOLE", "https://" + brokers.httpAddress(1)).with("USERS", files + "/users"),
+                "brokers.test.js");
     }
 }

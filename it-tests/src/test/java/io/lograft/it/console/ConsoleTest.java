@@ -3,6 +3,10 @@ package io.lograft.it.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
@@ -65,7 +69,7 @@ class ConsoleTest {
             beginTransaction(cluster, "0-younger", "spare-2");
             beginSlowMove(cluster);
 
-            passes(
+            BrowserScripts.assertPass(
                     node.with("CONSOLE", "http://" + brokers.httpAddress(1))
                             .with("REGISTRY_PORT", registryPort)
                             .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap()),
@@ -81,7 +85,7 @@ class ConsoleTest {
 
     private void showFloodAndMirror(Shell node) throws Exception {
         try (var _ = FloodingClients.start(brokers)) {
-            passes(node, "clients.test.js");
+            BrowserScripts.assertPass(node, "clients.test.js");
         }
 
         mirrored.start(directory.resolve("mirrored"));
@@ -93,7 +97,7 @@ class ConsoleTest {
                             producer.send(ProducerRecord.of("archive", "old").withPartition(1)));
         }
         operator.runs("mirror create east --from " + mirrored.kafkaBootstrap());
-        passes(node, "mirrors.test.js");
+        BrowserScripts.assertPass(node, "mirrors.test.js");
         mirrored.kill(mirrored.ids());
     }
 
@@ -101,10 +105,20 @@ class ConsoleTest {
         Path files = directory.resolve("security");
         Operator admin = new Operator(brokers, files.toString());
         admin.runs("security init");
+        ECKey issuerKey = new ECKeyGenerator(Curve.P_256).generate();
+        Path published = Files.writeString(directory.resolve("keys.json"), new JWKSet(issuerKey).toString());
+        String issuer = "http://127.0.0.1:" + FreePorts.one();
         brokers.kill(brokers.ids());
         brokers.ids()
                 .forEach(id -> brokers.configure(
-                        id, "security.dir=" + files, "security.audit.file=" + directory.resolve("audit-" + id)));
+                        id,
+                        "security.dir=" + files,
+                        "security.audit.file=" + directory.resolve("audit-" + id),
+                        "sasl.oauthbearer.jwks.endpoint.url=" + published.toUri(),
+                        "sasl.oauthbearer.expected.issuer=" + issuer,
+                        "sasl.oauthbearer.expected.audience=lograft",
+                        "sasl.oauthbearer.groups.claim.name=groups",
+                        "console.oidc.client.id=console"));
         brokers.restart(brokers.ids());
         admin.runs("security user add alice --generate");
         admin.runs("security grant alice read orders");
@@ -114,8 +128,14 @@ class ConsoleTest {
         admin.runs("security user add vera --generate");
         admin.runs("security role add viewer vera");
         Shell secure = node.with("CONSOLE", "https://" + brokers.httpAddress(1)).with("USERS", files + "/users");
-        passes(secure, "changes.test.js");
-        passes(secure, "sign-in.test.js");
+        BrowserScripts.assertPass(secure, "changes.test.js");
+        BrowserScripts.assertPass(secure, "sign-in.test.js");
+        for (String topic : List.of("orders", "hostile")) {
+            admin.runs("security grant Role:" + topic + " read " + topic);
+            admin.runs("security role add " + topic + " Group:/" + topic);
+        }
+        BrowserScripts.assertPass(
+                secure.with("ISSUER", issuer).with("ISSUER_KEY", issuerKey.toJSONString()), "sign-on.test.js");
 
         String audit = Files.readString(directory.resolve("audit-1"));
         assertThat(audit.lines().filter(line -> line.contains("\"request\":\"/api/delete-topic\"")))
@@ -123,13 +143,6 @@ class ConsoleTest {
                 .asString()
                 .contains("\"user\":\"boss\"", "made", "done");
         assertThat(audit).doesNotContain("hush");
-    }
-
-    private static void passes(Shell node, String tests) throws Exception {
-        assertThat(node.run(Duration.ofMinutes(10), "node", "--test-reporter=tap", tests)
-                        .orFail())
-                .contains("# fail 0")
-                .doesNotContain("# pass 0");
     }
 
     private static void fill(Lograft cluster) {

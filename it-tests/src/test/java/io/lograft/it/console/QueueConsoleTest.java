@@ -1,7 +1,5 @@
 package io.lograft.it.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -55,12 +53,9 @@ class QueueConsoleTest {
         }
         admin.sees("queue list", "billing +orders +key +0 +3 +3 ");
 
-        assertThat(node.with("CONSOLE", "https://" + brokers.httpAddress(1))
-                        .with("USERS", files + "/users")
-                        .run(Duration.ofMinutes(10), "node", "--test-reporter=tap", "queues.test.js")
-                        .orFail())
-                .contains("# fail 0")
-                .doesNotContain("# pass 0");
+        BrowserScripts.assertPass(
+                node.with("CONSOLE", "https://" + brokers.httpAddress(1)).with("USERS", files + "/users"),
+                "queues.test.js");
     }
 
     private static void fail(Lograft cluster) {

@@ -1,7 +1,5 @@
 package io.lograft.it.remote;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -12,7 +10,6 @@ import io.lograft.it.fixtures.Shell;
 import io.lograft.metadata.command.MetadataVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,12 +55,9 @@ class StorageConsoleTest {
             write(producer, 10);
         }
 
-        assertThat(node.with("CONSOLE", "http://" + brokers.httpAddress(1))
-                        .with("BUCKET", bucket.toString())
-                        .run(Duration.ofMinutes(10), "node", "--test-reporter=tap", "storage.test.js")
-                        .orFail())
-                .contains("# fail 0")
-                .doesNotContain("# pass 0");
+        BrowserScripts.assertPass(
+                node.with("CONSOLE", "http://" + brokers.httpAddress(1)).with("BUCKET", bucket.toString()),
+                "storage.test.js");
     }
 
     private static void write(Producer producer, int count) {

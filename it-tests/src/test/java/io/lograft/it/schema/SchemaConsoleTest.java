@@ -1,7 +1,5 @@
 package io.lograft.it.schema;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.SchemaAdmin;
@@ -11,7 +9,6 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.model.SchemaDefinition;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -53,10 +50,6 @@ class SchemaConsoleTest {
                     .join();
         }
 
-        assertThat(node.with("CONSOLE", "http://" + brokers.httpAddress(1))
-                        .run(Duration.ofMinutes(10), "node", "--test-reporter=tap", "schemas.test.js")
-                        .orFail())
-                .contains("# fail 0")
-                .doesNotContain("# pass 0");
+        BrowserScripts.assertPass(node.with("CONSOLE", "http://" + brokers.httpAddress(1)), "schemas.test.js");
     }
 }

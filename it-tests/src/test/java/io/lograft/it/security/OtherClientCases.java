@@ -3,7 +3,6 @@ package io.lograft.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.nimbusds.jose.JOSEException;
 import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.it.fixtures.Eventually;
@@ -12,7 +11,6 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
 import java.io.File;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,20 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import javax.security.auth.callback.Callback;
-import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
-import org.apache.kafka.common.security.oauthbearer.internals.secured.BasicOAuthBearerToken;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
@@ -74,46 +65,12 @@ abstract class OtherClientCases {
         assertThat(written("java")).containsExactly("certificate", "256", "512", "plain");
     }
 
-    /** Gives Kafka's client tokens that expire soon. */
-    public static final class BriefTokens implements AuthenticateCallbackHandler {
-        private static final Duration LIFE = Duration.ofSeconds(10);
-
-        @Override
-        public void handle(Callback[] callbacks) throws IOException {
-            try {
-                long nowMs = System.currentTimeMillis();
-                if (callbacks[0] instanceof OAuthBearerTokenCallback asked) {
-                    asked.token(new BasicOAuthBearerToken(
-                            SecureClusterTest.cluster().token("bearer", LIFE),
-                            Set.of(),
-                            nowMs + LIFE.toMillis(),
-                            "bearer",
-                            nowMs));
-                }
-            } catch (JOSEException failed) {
-                throw new IOException(failed);
-            }
-        }
-
-        @Override
-        public void configure(Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> modules) {}
-
-        @Override
-        public void close() {}
-    }
-
     @Test
     void kafkasJavaClientRenewsItsTokenOnTheSameConnection() throws Exception {
-        Map<String, Object> settings = cluster.kafkaSettings(cluster.userWithTopic("bearer"));
-        settings.putAll(Map.of(
-                "sasl.mechanism",
-                "OAUTHBEARER",
-                "sasl.jaas.config",
-                OAuthBearerLoginModule.class.getName() + " required;",
-                "sasl.login.callback.handler.class",
-                BriefTokens.class,
-                "sasl.login.refresh.window.factor",
-                "0.5"));
+        Map<String, Object> settings = KafkaTokenSource.settings(
+                cluster.brokers,
+                cluster.userWithTopic("bearer"),
+                () -> cluster.token("bearer", Duration.ofSeconds(10)));
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             Metric renewals = producer.metrics().values().stream()

@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
@@ -85,6 +86,7 @@ final class SecureCluster implements AutoCloseable {
                         + issuer.getAddress().getPort() + "/keys",
                 "ssl.principal.mapping.rules=RULE:^CN=mapped-(.*)$/$1/U,DEFAULT",
                 "sasl.oauthbearer.expected.issuer=tests",
+                "sasl.oauthbearer.groups.claim.name=groups",
                 "sasl.oauthbearer.expected.audience=lograft");
         admin = connect(Credentials.of(files.root()));
     }
@@ -137,11 +139,12 @@ final class SecureCluster implements AutoCloseable {
         return holder.directory();
     }
 
-    String token(String user, Duration life) throws JOSEException {
+    String token(String user, Duration life, String... groups) throws JOSEException {
         SignedJWT token = new SignedJWT(
                 new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
                 new JWTClaimsSet.Builder()
                         .subject(user)
+                        .claim("groups", groups.length == 0 ? null : List.of(groups))
                         .issuer("tests")
                         .audience("lograft")
                         .expirationTime(Date.from(Instant.now().plus(life)))

@@ -54,6 +54,9 @@ class SecureClusterTest {
     class Revoking extends RevocationCases {}
 
     @Nested
+    class GroupsOfTokens extends TokenGroupCases {}
+
+    @Nested
     class Subnets extends SubnetCases {}
 
     @Nested

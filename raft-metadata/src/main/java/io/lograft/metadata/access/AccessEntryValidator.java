@@ -49,24 +49,31 @@ public final class AccessEntryValidator {
      * matches nothing it grants nothing, and Kafka tools do add such ACLs.
      */
     public static Optional<Failure> refusal(AccessEntry entry, int metadataVersion) {
-        Optional<String> fault =
-                entry instanceof AccessRule rule && !rule.isDeny() ? hostFault(rule.host()) : fault(entry);
+        Optional<String> fault = entry instanceof AccessRule rule && !rule.isDeny() ? grantFault(rule) : fault(entry);
         return fault.map(why -> new Failure(ErrorCode.INVALID_REQUEST, sentence(entry, why)))
                 .or(() -> refusalBeforeUpgrade(entry, metadataVersion));
     }
 
-    /** Refuses an ACL for a subnet while the cluster may have, or go back to, a broker that would ignore it. */
+    /** Refuses a subnet or a group while the cluster may have, or go back to, a broker that would ignore it. */
     public static Optional<Failure> refusalBeforeUpgrade(AccessEntry entry, int metadataVersion) {
-        boolean isForSubnet = entry instanceof AccessRule rule
-                && rule.host().contains("/")
-                && hostFault(rule.host()).isEmpty();
-        return isForSubnet && !Feature.SUBNET_ACLS.isSupportedAt(metadataVersion)
-                ? Optional.of(new Failure(
+        return switch (entry) {
+            case AccessRule rule
+            when rule.host().contains("/") && hostFault(rule.host()).isEmpty() ->
+                refusalWithout(Feature.SUBNET_ACLS, "the subnet in \"" + entry + "\"", metadataVersion);
+            case RoleMember member
+            when member.group().isPresent() ->
+                refusalWithout(Feature.TOKEN_GROUPS, "the group in \"" + entry + "\"", metadataVersion);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Failure> refusalWithout(Feature feature, String what, int metadataVersion) {
+        return feature.isSupportedAt(metadataVersion)
+                ? Optional.empty()
+                : Optional.of(new Failure(
                         ErrorCode.UNSUPPORTED_VERSION,
-                        "the subnet in \"" + entry + "\" needs metadata version " + Feature.SUBNET_ACLS.version()
-                                + ", and this cluster has " + metadataVersion
-                                + "; upgrade all brokers, and run: lograft metadata upgrade"))
-                : Optional.empty();
+                        what + " needs metadata version " + feature.version() + ", and this cluster has "
+                                + metadataVersion + "; upgrade all brokers, and run: lograft metadata upgrade"));
     }
 
     /** One sentence for each entry that can never match, with the reason. */
@@ -90,12 +97,22 @@ public final class AccessEntryValidator {
             case AccessRule rule ->
                 clientFault(rule).or(() -> resourceFault(rule)).or(() -> operationFault(rule));
             case RoleMember member ->
-                prefixFault(member.role(), Names.ROLE).or(() -> prefixFault(member.user(), Names.USER));
-            case BlockedUser block -> prefixFault(block.user(), Names.USER);
+                prefixFault(member.role(), Names.ROLE)
+                        .or(() -> prefixFault(member.user(), Names.USER))
+                        .or(() -> member.group().flatMap(AccessEntryValidator::groupFault));
+            case BlockedUser block -> prefixFault(block.user(), Names.USER).or(() -> notAUserFault(block.user()));
             case Quota quota -> quotaFault(quota.owner().user());
             // The voters check a password's salt and keys.
             case StoredPassword password -> Optional.empty();
         };
+    }
+
+    /** Lograft's own tools turn {@code Group:NAME} into {@code User:Group:NAME}, whose author expects an effect. */
+    private static Optional<String> grantFault(AccessRule rule) {
+        return hostFault(rule.host())
+                .or(() -> rule.principal().startsWith(Names.USER)
+                        ? notAUserFault(Names.user(rule.principal()))
+                        : Optional.empty());
     }
 
     private static Optional<String> hostFault(String host) {
@@ -109,6 +126,7 @@ public final class AccessEntryValidator {
         boolean isNameless =
                 List.of(Names.USER, Names.ROLE, Names.ROLE + Names.ANY).contains(principal);
         return faultIf(!isKnownType || isNameless, "a principal is User:NAME, User:* or Role:NAME")
+                .or(() -> notAUserFault(Names.user(principal)))
                 .or(() -> brokerFault(Names.user(principal)));
     }
 
@@ -151,7 +169,20 @@ public final class AccessEntryValidator {
     private static Optional<String> quotaFault(String user) {
         return faultIf(user.equals(Names.ANY), "no user is named *; the quota of each user is that of the default user")
                 .or(() -> prefixFault(user, Names.USER))
-                .or(() -> brokerFault(user));
+                .or(() -> brokerFault(user))
+                .or(() -> notAUserFault(user));
+    }
+
+    private static Optional<String> groupFault(String group) {
+        return faultIf(
+                group.isEmpty() || group.equals(Names.ANY),
+                "write Group:NAME with the name of one group; an ACL for User:* applies to all users");
+    }
+
+    private static Optional<String> notAUserFault(String user) {
+        return faultIf(
+                user.startsWith(Names.GROUP),
+                "a group can only be the member of a role, as in: lograft security role add ROLE " + user);
     }
 
     private static Optional<String> brokerFault(String user) {

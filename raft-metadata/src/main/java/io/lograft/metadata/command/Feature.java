@@ -106,7 +106,9 @@ public enum Feature {
     UNCLAIMED_LOGS(9, "keeping a log for a day if the metadata merely lacks it"),
     /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
     UNCONFIRMED_METADATA(9, "groups that wait after the quorum has gone back to older metadata"),
-    CONCURRENT_UPLOADS(9, "uploading several objects of a partition at once");
+    CONCURRENT_UPLOADS(9, "uploading several objects of a partition at once"),
+    /** Includes the groups that are stored with a member's pattern, and with the choice of a dead-letter topic. */
+    TOKEN_GROUPS(9, "a token's groups as members of roles");
 
     private final int version;
     private final String description;

@@ -68,6 +68,33 @@ public final class SecuritySettingTable {
             .byDefault("sub")
             .described("The claim of a token that names the user.");
 
+    public static final Setting<String> TOKEN_GROUPS = ROWS.broker(
+                    "sasl.oauthbearer.groups.claim.name",
+                    text("the name of a claim, or a path such as realm_access.roles"))
+            .described("The claim of a token that lists the user's groups. A role can then have Group:NAME as a member."
+                    + " By default the groups are ignored.");
+
+    public static final Setting<String> CONSOLE_CLIENT_ID = ROWS.broker(
+                    "console.oidc.client.id", text("the id of a public client at the issuer of tokens"))
+            .described("If it is set, the console offers single sign-on at the issuer in"
+                    + " sasl.oauthbearer.expected.issuer.");
+
+    public static final Setting<String> CONSOLE_SCOPES = ROWS.broker(
+                    "console.oidc.scopes", list("scopes, several with commas"))
+            .byDefault("openid,profile")
+            .described("The scopes that the console asks for. Some issuers renew a token only with offline_access.");
+
+    public static final Setting<String> CONSOLE_AUTHORIZATION_URL = ROWS.broker(
+                    "console.oidc.authorization.endpoint.url", text("https://…, or http://localhost…"))
+            .described(
+                    "The issuer's page for signing in. By default the browser asks the issuer for it. Set it together"
+                            + " with console.oidc.token.endpoint.url.");
+
+    public static final Setting<String> CONSOLE_TOKEN_URL = ROWS.broker(
+                    "console.oidc.token.endpoint.url", text("https://…, or http://localhost…"))
+            .described("Where the browser gets its tokens. Set it if that is another host than the issuer's, or if the"
+                    + " issuer has no discovery document.");
+
     public static final Setting<String> TLS_MECHANISMS = ROWS.broker("sasl.tls.mechanisms", list(MECHANISMS))
             .byDefault("SCRAM-SHA-256,SCRAM-SHA-512,GSSAPI,PLAIN,OAUTHBEARER")
             .described("The mechanisms that Kafka listeners accept over TLS (SASL_SSL). A mechanism that a listener"

@@ -110,6 +110,21 @@ class AccessEntryValidatorTest {
                 .isEmpty();
     }
 
+    @Test
+    void aGroupIsOnlyTheMemberOfARoleAndWaitsUntilEveryBrokerKnowsGroups() {
+        RoleMember member = RoleMember.ofGroup("billing", "/billing");
+        int version = Feature.TOKEN_GROUPS.version();
+
+        assertThat(AccessEntryValidator.refusal(member, version - 1).map(Failure::code))
+                .contains(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(AccessEntryValidator.refusal(member, version)).isEmpty();
+        assertRefusedAndReported(RoleMember.ofGroup("billing", ""), "one group");
+        assertRefusedAndReported(RoleMember.ofGroup("billing", "*"), "one group");
+        assertRefusedAndReported(AccessRule.allow("Group:/billing", Operation.READ, "orders"), "role add");
+        assertRefusedAndReported(new BlockedUser("Group:/billing"), "role add");
+        assertRefusedAndReported(quotaOf("Group:/billing"), "role add");
+    }
+
     private static Quota quotaOf(String user) {
         return new Quota(new Quota.Owner(user, "app"), Quota.Kind.PRODUCER_BYTE_RATE, 1);
     }

@@ -305,7 +305,7 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("queue", sizing.loops(), member.clocks()));
 
         partitions = new ProduceAndFetchServices(serviceParts, threads, remote.reads(), this::schemaValidation);
-        coordinators = new CoordinatorServices(serviceParts, partitions, threads.queue(), security::mayRead);
+        coordinators = new CoordinatorServices(serviceParts, partitions, threads.queue(), security::mayCopyDeadLetters);
         schemas = new SchemaRegistryWiring(
                 serviceParts,
                 partitions.offsets(),
@@ -343,6 +343,7 @@ public final class BrokerNode implements AutoCloseable {
                         config.network().advertised().host(),
                         config.operations().consoleHosts(),
                         config.operations().takesRemoteChanges()),
+                config.security().consoleSignOn(),
                 security.httpAuthenticator(),
                 ownClients,
                 readBudget,

@@ -33,8 +33,17 @@ import java.util.stream.Stream;
  * then any matching grant, and otherwise access is denied. Also looks up passwords and quotas. Immutable and pure.
  */
 public final class AclEvaluator {
-    /** A decision and its basis. {@code rule} is empty if no ACL decided. */
-    public record AclDecision(Basis basis, Optional<AccessRule> rule) {
+    /**
+     * A decision and its basis.
+     *
+     * @param rule empty if no ACL decided
+     * @param group the group of the caller's token through which that ACL applies, if any
+     */
+    public record AclDecision(Basis basis, Optional<AccessRule> rule, Optional<String> group) {
+        private AclDecision(Basis basis) {
+            this(basis, Optional.empty(), Optional.empty());
+        }
+
         public boolean isAllowed() {
             return basis == Basis.BROKER
                     || basis == Basis.SUPER_USER
@@ -47,7 +56,10 @@ public final class AclEvaluator {
                 case BROKER -> "brokers may do everything";
                 case BLOCKED -> "the user is blocked";
                 case SUPER_USER -> "the user is among super.users";
-                case RULES -> rule.map(found -> "by the ACL \"" + found + "\"").orElse("no ACL allows it");
+                case RULES ->
+                    rule.map(found -> "by the ACL \"" + found + "\"").orElse("no ACL allows it")
+                            + group.map(name -> ", through " + Names.GROUP + name)
+                                    .orElse("");
             };
         }
     }
@@ -67,7 +79,7 @@ public final class AclEvaluator {
     private final Map<Resource, List<AccessRule>> rules = new HashMap<>();
     private final Map<String, Subnet> subnetsByHost = new HashMap<>();
     private final Set<Integer> prefixLengths = new TreeSet<>();
-    private final Map<String, Set<String>> roles = new HashMap<>();
+    private final RoleMemberships roles;
     private final Map<String, List<StoredPassword>> passwords = new HashMap<>();
     private final Set<String> blocked = new HashSet<>();
     private final NamedProducerAcls producerNames;
@@ -77,12 +89,11 @@ public final class AclEvaluator {
     public AclEvaluator(Collection<AccessEntry> entries, Set<String> superUsers) {
         this.superUsers = Set.copyOf(superUsers);
         BuiltInRoles.RULES.forEach(this::add);
+        List<RoleMember> members = new ArrayList<>();
         for (AccessEntry entry : entries) {
             switch (entry) {
                 case AccessRule rule -> add(rule);
-                case RoleMember member ->
-                    roles.computeIfAbsent(member.user(), none -> new HashSet<>())
-                            .add(Names.ROLE + member.role());
+                case RoleMember member -> members.add(member);
                 case StoredPassword password ->
                     passwords
                             .computeIfAbsent(password.user(), none -> new ArrayList<>())
@@ -93,6 +104,7 @@ public final class AclEvaluator {
                             .put(quota.owner(), quota);
             }
         }
+        roles = new RoleMemberships(members);
         producerNames = new NamedProducerAcls(this, allRules());
     }
 
@@ -109,13 +121,13 @@ public final class AclEvaluator {
 
     public AclDecision decide(CallerIdentity who, Operation operation, Resource resource) {
         if (who.isBroker()) {
-            return new AclDecision(Basis.BROKER, Optional.empty());
+            return new AclDecision(Basis.BROKER);
         }
         if (isBlocked(who)) {
-            return new AclDecision(Basis.BLOCKED, Optional.empty());
+            return new AclDecision(Basis.BLOCKED);
         }
         if (isSuperUser(who)) {
-            return new AclDecision(Basis.SUPER_USER, Optional.empty());
+            return new AclDecision(Basis.SUPER_USER);
         }
         if (operation == Operation.CREATE && resource.type() == Resource.Type.TOPIC) {
             // As in Kafka, create on the cluster is good for every topic.
@@ -125,11 +137,34 @@ public final class AclEvaluator {
             }
         }
         Optional<Subnet> address = addressOf(who);
+        Optional<AccessRule> deciding = Stream.concat(rulesFor(resource, operation), rulesOfTopic(resource, operation))
+                .filter(rule -> isFor(rule, who) && isFrom(rule, address) && covers(rule, operation))
+                .max(Comparator.comparing(AccessRule::isDeny));
         return new AclDecision(
-                Basis.RULES,
-                Stream.concat(rulesFor(resource, operation), rulesOfTopic(resource, operation))
-                        .filter(rule -> isFor(rule, who) && isFrom(rule, address) && covers(rule, operation))
-                        .max(Comparator.comparing(AccessRule::isDeny)));
+                Basis.RULES, deciding, deciding.flatMap(rule -> roles.groupThatGives(who, rule.principal())));
+    }
+
+    /**
+     * Returns whether the broker may go on copying records between two topics for a stored identity, as for dead letters.
+     *
+     * <p>Nothing tells the broker when that user leaves a group. So a copy that needs a group's rights must be one that
+     * the group could have set up alone, and it is the group's copy from then on. A user cannot combine the group's right
+     * to read with a topic of their own.
+     */
+    public boolean mayKeepCopying(CallerIdentity stored, String source, String target) {
+        if (!allows(stored, Operation.READ, source)) {
+            return false;
+        }
+        Stream<CallerIdentity> eachGroup = stored.groups().names().stream()
+                .map(group -> CallerIdentity.anyMemberOf(TokenGroups.of(List.of(group)), stored.host()));
+        return stored.groups().isEmpty()
+                || Stream.concat(Stream.of(stored.with(TokenGroups.NONE)), eachGroup)
+                        .anyMatch(owner ->
+                                allows(owner, Operation.READ, source) && allows(owner, Operation.WRITE, target));
+    }
+
+    private boolean allows(CallerIdentity who, Operation operation, String topic) {
+        return decide(who, operation, Resource.topic(topic)).isAllowed();
     }
 
     /**
@@ -186,9 +221,7 @@ public final class AclEvaluator {
 
     boolean isFor(AccessRule rule, CallerIdentity who) {
         String principal = rule.principal();
-        return principal.equals(EVERY_USER)
-                || principal.equals(who.principal())
-                || roles.getOrDefault(who.name(), Set.of()).contains(principal);
+        return principal.equals(EVERY_USER) || principal.equals(who.principal()) || roles.has(who, principal);
     }
 
     boolean isFrom(AccessRule rule, CallerIdentity who) {
@@ -238,6 +271,10 @@ public final class AclEvaluator {
     /** Returns the user's stored passwords, one for each SCRAM mechanism. */
     public List<StoredPassword> passwords(String user) {
         return Collections.unmodifiableList(passwords.getOrDefault(user, List.of()));
+    }
+
+    public RoleMemberships roles() {
+        return roles;
     }
 
     /** The ACLs on the names of producers. */

@@ -8,6 +8,7 @@ import io.lograft.metadata.access.AccessEntryValidator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Finds the ACLs that nearly allow a denied request, or nearly deny an allowed one, to explain the decision to an
@@ -65,8 +66,19 @@ public record AclNearMissFinder(AclEvaluator acls, CallerIdentity who, Operation
             return Optional.of("has CN= before the name; leave it out for the cluster's own certificates");
         }
         return principal.startsWith(Names.ROLE)
-                ? Optional.of("is for a role that " + who.name() + " does not have")
+                ? Optional.of("is for a role that " + (who.name().isEmpty() ? "the group" : who.name())
+                        + " does not have" + groupsWith(principal))
                 : Optional.empty();
+    }
+
+    /** Names the groups of a role, because an issuer may spell them otherwise, as Keycloak's /billing for billing. */
+    private String groupsWith(String role) {
+        String groups = acls.roles()
+                .groupsOf(role)
+                .limit(SHOWN_MAX)
+                .map(group -> Names.GROUP + group)
+                .collect(Collectors.joining(" or "));
+        return groups.isEmpty() ? "" : "; a token with " + groups + " has it";
     }
 
     private Optional<String> ofResource(AccessRule rule) {

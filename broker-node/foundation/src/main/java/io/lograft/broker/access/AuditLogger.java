@@ -71,6 +71,9 @@ public final class AuditLogger {
         entry.addProperty("user", shortened(who.name()));
         entry.addProperty("proof", who.proof().name().toLowerCase(Locale.ROOT));
         entry.addProperty("host", who.host());
+        if (event == Event.LOGIN && !who.groups().isEmpty()) {
+            entry.addProperty("groups", shortened(who.groups().toString()));
+        }
         for (int at = 0; at < details.length; at += 2) {
             // Only an authorized change gets a long line.
             entry.addProperty(

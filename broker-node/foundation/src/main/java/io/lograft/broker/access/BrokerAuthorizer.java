@@ -168,6 +168,11 @@ public final class BrokerAuthorizer {
         return !isEnforcing() || acls().decide(who, operation, resource).isAllowed();
     }
 
+    /** Checks a copy between topics without auditing it; see {@link AclEvaluator#mayKeepCopying}. */
+    public boolean mayKeepCopying(CallerIdentity stored, String source, String target) {
+        return !isEnforcing() || acls().mayKeepCopying(stored, source, target);
+    }
+
     /**
      * Authorizes and audits an operation, and returns a failure if it is denied. The details are evaluated only for a
      * change.

@@ -161,12 +161,20 @@ public record Caller(
 
     /**
      * The identity that a group keeps beside a member's pattern, so that it matches only the topics that the member may
-     * read.
+     * read. Each heartbeat replaces it, so it follows the member's token.
      */
-    public String readerOf(String pattern) {
-        boolean isKept =
-                isSubjectToAcls() && !pattern.isEmpty() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion());
-        return isKept ? identity.text() : "";
+    public String patternReader() {
+        return isSubjectToAcls() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion())
+                ? storedIdentity().text()
+                : "";
+    }
+
+    /** Returns the identity to store for later decisions. Of its groups it keeps those that have a role. */
+    public CallerIdentity storedIdentity() {
+        return identity.with(
+                Feature.TOKEN_GROUPS.isSupportedAt(metadataVersion())
+                        ? identity.groups().only(authorizer.acls().roles()::hasAnyRole)
+                        : TokenGroups.NONE);
     }
 
     /** Returns the quota that applies, or empty if there is no limit. */

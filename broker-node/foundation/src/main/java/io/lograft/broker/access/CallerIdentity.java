@@ -12,8 +12,10 @@ import java.util.Optional;
  *
  * @param host its IP address
  * @param password the stored password that it authenticated with, so that changing the password ends the session
+ * @param groups those of its token. They belong to this sign-in, so another token of the same user may have others.
  */
-public record CallerIdentity(String name, Proof proof, String host, long expiresMs, Optional<StoredPassword> password) {
+public record CallerIdentity(
+        String name, Proof proof, String host, long expiresMs, Optional<StoredPassword> password, TokenGroups groups) {
     public static final long NEVER = Long.MAX_VALUE;
 
     /** The means of authentication. The names are stored with the patterns of groups. */
@@ -29,7 +31,7 @@ public record CallerIdentity(String name, Proof proof, String host, long expires
     }
 
     public CallerIdentity(String name, Proof proof, String host) {
-        this(name, proof, host, NEVER, Optional.empty());
+        this(name, proof, host, NEVER, Optional.empty(), TokenGroups.NONE);
     }
 
     public static CallerIdentity anonymous(String host) {
@@ -41,7 +43,17 @@ public record CallerIdentity(String name, Proof proof, String host, long expires
     }
 
     public static CallerIdentity of(StoredPassword password, String host) {
-        return new CallerIdentity(password.user(), Proof.PASSWORD, host, NEVER, Optional.of(password));
+        return new CallerIdentity(
+                password.user(), Proof.PASSWORD, host, NEVER, Optional.of(password), TokenGroups.NONE);
+    }
+
+    public static CallerIdentity ofToken(String user, TokenGroups groups, String host, long expiresMs) {
+        return new CallerIdentity(user, Proof.TOKEN, host, expiresMs, Optional.empty(), groups);
+    }
+
+    /** Returns a member of these groups who has no ACL or role of their own. */
+    public static CallerIdentity anyMemberOf(TokenGroups groups, String host) {
+        return ofToken("", groups, host, NEVER);
     }
 
     /** Reads what {@link #text} wrote; throws IllegalArgumentException. */
@@ -50,15 +62,17 @@ public record CallerIdentity(String name, Proof proof, String host, long expires
         if (parts.length != 3) {
             throw new IllegalArgumentException("'" + text + "' is not a valid identity");
         }
+        String[] names = parts[2].split(",", 2);
         return new CallerIdentity(
-                URLDecoder.decode(parts[2], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1]);
+                        URLDecoder.decode(names[0], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1])
+                .with(TokenGroups.parse(names.length == 2 ? names[1] : ""));
     }
 
-    /** Encodes the fields that authorization depends on as ASCII, for another broker. */
+    /** Encodes the fields that authorization depends on as ASCII. To store them, use {@link Caller#storedIdentity}. */
     public String text() {
         // A ticket has the permissions of a token, and brokers of version 0.3.0 know only TOKEN.
         return (proof == Proof.TICKET ? Proof.TOKEN : proof) + " " + host + " "
-                + URLEncoder.encode(name, StandardCharsets.UTF_8);
+                + URLEncoder.encode(name, StandardCharsets.UTF_8) + (groups.isEmpty() ? "" : "," + groups.text());
     }
 
     public String principal() {
@@ -79,6 +93,11 @@ public record CallerIdentity(String name, Proof proof, String host, long expires
 
     /** Returns this identity with another host address. */
     public CallerIdentity at(String address) {
-        return new CallerIdentity(name, proof, address, expiresMs, password);
+        return new CallerIdentity(name, proof, address, expiresMs, password, groups);
+    }
+
+    /** Returns this identity with other groups. */
+    public CallerIdentity with(TokenGroups others) {
+        return new CallerIdentity(name, proof, host, expiresMs, password, others);
     }
 }

@@ -81,18 +81,29 @@ public final class HttpAuthenticator {
                 .orElse(CallerIdentity.anonymous(link.host())));
     }
 
-    /** Returns the Set-Cookie header for the password or token that the request has shown. A certificate is shown each time. */
+    /**
+     * Returns the Set-Cookie header for the password or token that the request has shown. A certificate is shown each
+     * time. If the same user's session is still valid it keeps its cookie, which other requests may be carrying just now.
+     */
     public String beginSession(WebRequest request, CallerIdentity who) {
         if (who.isAnonymous() || request.header("Authorization").isEmpty()) {
             throw RequestFailedException.unauthenticated("signing in needs a password or a token, over https");
         }
-        sessions.values().removeIf(session -> !isUnexpired(session));
+        long wallMs = authorizer.clock().wallMs();
+        sessions.values()
+                .removeIf(session -> !isUnexpired(session) || session.who().expiresMs() <= wallMs);
+        Optional<String> former = cookie(request);
+        String key = former.filter(known -> Optional.ofNullable(sessions.get(known))
+                        .filter(session -> session.who().name().equals(who.name()))
+                        .isPresent())
+                .orElseGet(CredentialAuthenticator::randomText);
+        former.filter(replaced -> !replaced.equals(key)).ifPresent(sessions::remove);
         sessions.entrySet().stream()
-                .filter(each -> each.getValue().who().name().equals(who.name()))
+                .filter(each -> !each.getKey().equals(key)
+                        && each.getValue().who().name().equals(who.name()))
                 .sorted(Comparator.comparingLong(each -> -each.getValue().untilMs()))
                 .skip(SESSIONS_PER_USER_MAX - 1)
                 .forEach(oldest -> sessions.remove(oldest.getKey()));
-        String key = CredentialAuthenticator.randomText();
         sessions.put(key, new Session(who, authorizer.clock().nowMs() + SESSION_MS));
         return cookieStart + key + COOKIE_ATTRIBUTES;
     }

@@ -28,7 +28,7 @@ public final class GrpcCallerContext {
     static Metadata onBehalf() {
         Metadata headers = new Metadata();
         current().ifPresent(caller -> {
-            headers.put(CallHeaders.ON_BEHALF_OF, caller.identity().text());
+            OnBehalfHeaders.of(caller.identity()).forEach((name, value) -> headers.put(CallHeaders.key(name), value));
             headers.put(CallHeaders.CLIENT_ID, caller.clientId());
             headers.put(CallHeaders.CALLERS_AGENT, caller.meter().software().userAgent());
             if (caller.isCharged()) {

@@ -40,6 +40,10 @@ public final class TestAccess implements Clock {
         return new CallerIdentity(name, CallerIdentity.Proof.CERTIFICATE, "10.0.0.1");
     }
 
+    public static CallerIdentity withToken(String name, String... groups) {
+        return CallerIdentity.ofToken(name, TokenGroups.of(List.of(groups)), "10.0.0.1", CallerIdentity.NEVER);
+    }
+
     public void put(AccessEntry... entries) {
         apply(Stream.of(entries)
                 .<MetadataRecord>map(MetadataRecord.AccessRecord::new)

@@ -142,6 +142,7 @@ final class ConsoleApiRoutes {
         change("create-user", request -> new ConsoleSecurityActions(request).createUser());
         change("set-password", request -> new ConsoleSecurityActions(request).setPassword());
         change("set-roles", request -> new ConsoleSecurityActions(request).setRoles());
+        change("add-group", request -> new ConsoleSecurityActions(request).addGroup());
         change("block-user", request -> new ConsoleSecurityActions(request).block());
         change("unblock-user", request -> new ConsoleSecurityActions(request).unblock());
         change("delete-user", request -> new ConsoleSecurityActions(request).deleteUser());
@@ -172,6 +173,7 @@ final class ConsoleApiRoutes {
         responseTypes.put("records", ConsoleRecordSearch.ScanStep.class);
         responseTypes.put("access", ConsoleHandler.CurrentUser.class);
         responseTypes.put("sign-in", Done.class);
+        responseTypes.put("sign-in-options", ConsoleHandler.SignInOptions.class);
         responseTypes.put("sign-out", Done.class);
         views.forEach((path, route) -> responseTypes.put(path, route.responseType()));
         changes.forEach((path, route) -> responseTypes.put(path, route.responseType()));

@@ -1,5 +1,7 @@
 package io.lograft.broker.console;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
@@ -25,6 +27,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,10 +52,21 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
-    /** The browser's authenticated user, which is empty if anonymous, and whether it may make changes. */
-    record CurrentUser(boolean mayChange, String user) {}
+    /**
+     * The browser's authenticated user, and whether it may make changes.
+     *
+     * @param user empty if anonymous
+     * @param groups those of the user's token
+     */
+    record CurrentUser(
+            boolean mayChange, boolean maySeeCluster, String user, List<String> groups, List<String> roles) {}
+
+    /** The ways to sign in beside a password and a pasted token. */
+    record SignInOptions(Optional<ConsoleSignOn> singleSignOn) {}
 
     private final ConsoleAccessPolicy access;
+    private final SignInOptions signInOptions;
+    private final String contentPolicy;
     private final HttpAuthenticator authenticator;
     private final ConsoleUserClientCache clients;
     private final EmbeddedConsumerMemoryBudget reading;
@@ -63,12 +77,17 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     /** Connects to its broker's gRPC address at the first request. */
     public ConsoleHandler(
             ConsoleAccessPolicy access,
+            Optional<ConsoleSignOn> signOn,
             HttpAuthenticator authenticator,
             EmbeddedClientFactory own,
             EmbeddedConsumerMemoryBudget reading,
             Function<Lograft, SchemaRecordDecoder> decoders) {
         this.decoders = decoders;
         this.access = access;
+        this.signInOptions = new SignInOptions(signOn);
+        this.contentPolicy = POLICY
+                + signOn.map(issuer -> "; connect-src 'self' " + issuer.origin())
+                        .orElse("");
         this.authenticator = authenticator;
         this.clients = new ConsoleUserClientCache(own);
         this.reading = reading;
@@ -96,6 +115,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
         routes.add(this, "GET", "/api/records", "ConsoleSearch", page(searches, this::search))
                 .add(this, "GET", "/api/access", SESSION, this::describeAccess)
                 .add(this, "POST", "/api/sign-in", SESSION, this::beginSession)
+                .addWithoutSignIn(this, "GET", "/api/sign-in-options", SESSION, request -> json(signInOptions))
                 .addWithoutSignIn(this, "POST", "/api/sign-out", SESSION, this::endSession)
                 .otherwise(this, ConsoleHandler::file);
     }
@@ -154,7 +174,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     @Override
     public Map<String, String> headers() {
         return Map.of(
-                "Content-Security-Policy", POLICY,
+                "Content-Security-Policy", contentPolicy,
                 "Cross-Origin-Resource-Policy", "same-origin",
                 "Cache-Control", "no-store");
     }
@@ -199,7 +219,12 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
 
     private WebResponse describeAccess(HttpCall call) {
         CallerIdentity who = call.caller().identity();
-        return json(new CurrentUser(mayChange(who, call.request()), who.isAnonymous() ? "" : who.name()));
+        return json(new CurrentUser(
+                mayChange(who, call.request()),
+                call.caller().may(Operation.DESCRIBE, Resource.CLUSTER),
+                who.isAnonymous() ? "" : who.name(),
+                List.copyOf(who.groups().names()),
+                call.caller().authorizer().acls().roles().describe(who)));
     }
 
     private WebResponse beginSession(HttpCall call) {

@@ -41,12 +41,7 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
     /** Replaces the user's roles. */
     void setRoles() {
         String user = user();
-        List<RoleMember> wanted = Stream.of(visit.query().text("roles").split(",", -1))
-                .map(role -> role.strip().replaceFirst("^" + Names.ROLE, ""))
-                .filter(role -> !role.isEmpty())
-                .distinct()
-                .map(role -> new RoleMember(role, user))
-                .toList();
+        List<RoleMember> wanted = memberships(user);
         List<AccessEntry> dropped = access().currentEntries().stream()
                 .filter(entry ->
                         entry instanceof RoleMember member && member.user().equals(user) && !wanted.contains(member))
@@ -54,6 +49,25 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
         if (!wanted.isEmpty() || !dropped.isEmpty()) {
             access().alter(wanted, dropped);
         }
+    }
+
+    /** Gives roles to a group of tokens, beside those that it has. */
+    void addGroup() {
+        String group = visit.query().required("group").strip().replaceFirst("^" + Names.GROUP, "");
+        List<RoleMember> wanted = memberships(Names.GROUP + group);
+        if (wanted.isEmpty()) {
+            throw new IllegalArgumentException("name at least one role");
+        }
+        access().alter(wanted, List.of());
+    }
+
+    private List<RoleMember> memberships(String member) {
+        return Stream.of(visit.query().text("roles").split(",", -1))
+                .map(role -> role.strip().replaceFirst("^" + Names.ROLE, ""))
+                .filter(role -> !role.isEmpty())
+                .distinct()
+                .map(role -> new RoleMember(role, member))
+                .toList();
     }
 
     void block() {

@@ -26,7 +26,7 @@ public final class UserAclQuotaJson {
 
     private UserAclQuotaJson() {}
 
-    /** A row for each user who has a password, a role, an ACL, a quota or a block, in order of their names. */
+    /** A row for each user who has a password, a role, an ACL, a quota or a block, in order of their names. A group that has a role is listed as {@code Group:NAME}. */
     public static List<User> users(List<AccessEntry> entries) {
         Map<String, List<AccessEntry>> byUser = new TreeMap<>();
         for (AccessEntry entry : entries) {

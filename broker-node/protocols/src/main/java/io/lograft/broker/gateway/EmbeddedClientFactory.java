@@ -1,6 +1,7 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.transport.OnBehalfHeaders;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -24,7 +25,7 @@ public record EmbeddedClientFactory(Supplier<String> address, Credentials broker
         return connect(
                 requestTimeout,
                 brokerCredentials
-                        .withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text())
+                        .withHeaders(OnBehalfHeaders.of(user))
                         .withHeader(CallHeaders.CALLERS_AGENT.name(), "lograft-console"));
     }
 

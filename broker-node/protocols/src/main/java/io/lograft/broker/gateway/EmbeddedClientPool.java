@@ -1,8 +1,8 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.transport.OnBehalfHeaders;
 import io.lograft.client.Lograft;
-import io.lograft.wire.CallHeaders;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ final class EmbeddedClientPool {
                 (same, before) -> before == null
                         ? new Shared(connector.get(), 1)
                         : new Shared(before.cluster(), before.leases() + 1));
-        Lograft own = shared.cluster().withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text());
+        Lograft own = shared.cluster().withHeaders(OnBehalfHeaders.of(user));
         return new Lease(own, () -> {
             try {
                 own.close();

@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.access.login.JwtAuthenticator;
+import io.lograft.broker.console.ConsoleSignOn;
 import io.lograft.broker.transport.TlsVersionsAndCiphers;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -26,5 +27,6 @@ public record SecurityConfig(
         CertificateSubjectMapper subjectNames,
         Optional<Path> auditFile,
         Optional<JwtAuthenticator.Settings> tokens,
+        Optional<ConsoleSignOn> consoleSignOn,
         SaslConfig sasl,
         TlsVersionsAndCiphers tls) {}

@@ -4,6 +4,7 @@ import io.lograft.access.Names;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.access.login.JwtAuthenticator;
+import io.lograft.broker.console.ConsoleSignOn;
 import io.lograft.broker.kafka.security.SslPrincipalRules;
 import io.lograft.broker.transport.TlsVersionsAndCiphers;
 import io.lograft.metadata.setting.SecuritySettingTable;
@@ -31,6 +32,11 @@ final class SecurityConfigParser {
     static final Setting<Set<String>> TOKEN_AUDIENCES =
             SecuritySettingTable.TOKEN_AUDIENCES.readAs(text -> Set.copyOf(List.of(text.split(" *, *"))));
 
+    static final Setting<String> CONSOLE_AUTHORIZATION_URL =
+            SecuritySettingTable.CONSOLE_AUTHORIZATION_URL.readAs(SecurityConfigParser::browserUrl);
+    static final Setting<String> CONSOLE_TOKEN_URL =
+            SecuritySettingTable.CONSOLE_TOKEN_URL.readAs(SecurityConfigParser::browserUrl);
+
     static final Setting<List<String>> TLS_VERSIONS =
             SecuritySettingTable.TLS_VERSIONS.readAs(TlsVersionsAndCiphers::versionsIn);
     static final Setting<List<String>> TLS_SUITES =
@@ -57,6 +63,7 @@ final class SecurityConfigParser {
                 settings.optional(PRINCIPAL_RULES).orElse(CertificateSubjectMapper.WHOLE_SUBJECT),
                 settings.optional(AUDIT_FILE),
                 tokens(settings),
+                consoleSignOn(settings),
                 SaslConfigParser.read(settings, mode, kafka),
                 new TlsVersionsAndCiphers(
                         settings.value(TLS_VERSIONS),
@@ -78,7 +85,44 @@ final class SecurityConfigParser {
                 keys.get(),
                 settings.value(SecuritySettingTable.TOKEN_ISSUER),
                 settings.value(TOKEN_AUDIENCES),
-                settings.value(SecuritySettingTable.TOKEN_USER)));
+                settings.value(SecuritySettingTable.TOKEN_USER),
+                settings.optional(SecuritySettingTable.TOKEN_GROUPS)));
+    }
+
+    private static Optional<ConsoleSignOn> consoleSignOn(BrokerConfigValues settings) throws ConfigException {
+        Optional<String> clientId = settings.optional(SecuritySettingTable.CONSOLE_CLIENT_ID);
+        if (clientId.isEmpty()) {
+            return Optional.empty();
+        }
+        settings.require(
+                settings.optional(TOKEN_KEYS).isPresent(),
+                TOKEN_KEYS,
+                TOKEN_KEYS.allowed() + ", as console.oidc.client.id is set");
+        Optional<String> authorization = settings.optional(CONSOLE_AUTHORIZATION_URL);
+        Optional<String> token = settings.optional(CONSOLE_TOKEN_URL);
+        settings.require(
+                authorization.isPresent() == token.isPresent(),
+                token.isEmpty() ? CONSOLE_TOKEN_URL : CONSOLE_AUTHORIZATION_URL,
+                "a URL, as the console needs both of the issuer's endpoints or neither");
+        String issuer = settings.value(SecuritySettingTable.TOKEN_ISSUER);
+        settings.require(
+                token.isPresent() || ConsoleSignOn.isSafeForBrowser(issuer),
+                SecuritySettingTable.TOKEN_ISSUER,
+                "https://… or http://localhost…, where the console finds its endpoints; for another issuer, set "
+                        + CONSOLE_AUTHORIZATION_URL.key() + " and " + CONSOLE_TOKEN_URL.key());
+        return Optional.of(new ConsoleSignOn(
+                issuer,
+                clientId.get(),
+                settings.value(SecuritySettingTable.CONSOLE_SCOPES).strip().replaceAll("[, ]+", " "),
+                authorization.orElse(""),
+                token.orElse("")));
+    }
+
+    private static String browserUrl(String text) {
+        if (!ConsoleSignOn.isSafeForBrowser(text)) {
+            throw new IllegalArgumentException("tokens from another machine need TLS");
+        }
+        return text;
     }
 
     private static SecurityMode mode(String text) {

@@ -48,6 +48,7 @@ import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterTls;
+import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.proto.v1.BrokerProtection;
 import io.lograft.wire.CallHeaders;
 import java.io.IOException;
@@ -281,6 +282,11 @@ public final class SecurityWiring implements AutoCloseable {
         return authorizer.may(CallerIdentity.parse(reader), Operation.READ, Resource.topic(topic));
     }
 
+    /** Returns true if a queue may copy records of the source for the principal who chose its dead-letter topic. */
+    public boolean mayCopyDeadLetters(String chooser, String source, String deadLetterTopic) {
+        return authorizer.mayKeepCopying(CallerIdentity.parse(chooser), source, deadLetterTopic);
+    }
+
     public QuorumConfig withVoterTls(QuorumConfig quorum) {
         return certificates
                 .map(own -> quorum.securedBy(new Voters(
@@ -325,7 +331,19 @@ public final class SecurityWiring implements AutoCloseable {
         return joined(
                 certificates.map(BrokerCertificates::note).orElse(""),
                 sasl.note(),
+                groupsNote(),
                 mode == SecurityMode.OPTIONAL ? "security.mode=optional keeps the whole cluster open" : "");
+    }
+
+    private String groupsNote() {
+        boolean ignoresGroups = config.security()
+                .tokens()
+                .filter(tokens -> tokens.groupsClaim().isEmpty())
+                .isPresent();
+        return ignoresGroups && authorizer.acls().roles().includeGroups()
+                ? "roles have groups as members, but this broker ignores the groups of tokens, as "
+                        + SecuritySettingTable.TOKEN_GROUPS.key() + " is not set"
+                : "";
     }
 
     private static String joined(String... notes) {

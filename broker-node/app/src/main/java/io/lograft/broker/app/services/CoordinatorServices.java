@@ -19,7 +19,6 @@ import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
-import java.util.function.BiPredicate;
 
 /** Creates this broker's services for groups, transactions and queues. All protocols share one instance. */
 public final class CoordinatorServices {
@@ -30,16 +29,12 @@ public final class CoordinatorServices {
     private final TransactionCoordinatorService transactions;
     private final BrokerQueueService queues;
 
-    /**
-     * Creates the services, which must happen before the first replica runs.
-     *
-     * @param mayRead tests whether a user may read a topic
-     */
+    /** Creates the services, which must happen before the first replica runs. */
     public CoordinatorServices(
             GrpcServiceFactory.Parts parts,
             ProduceAndFetchServices partitions,
             EventLoopGroup queueLoops,
-            BiPredicate<String, String> mayRead) {
+            QueueSettingsResolver.DeadLetterCheck deadLetters) {
         BrokerSession session = parts.session();
         BrokerId self = parts.config().brokerId();
         FreshMetadataBarrier barrier = partitions.barrier();
@@ -56,7 +51,7 @@ public final class CoordinatorServices {
                 transactionCoordinators, parts.coordinators(), parts.registry(), producerIds, session::image);
         queues = attachQueues(
                 parts,
-                new QueueSettingsResolver(parts.settings()::startedWith, mayRead),
+                new QueueSettingsResolver(parts.settings()::startedWith, deadLetters),
                 QueueExistenceChecker.of(groups, offsetsTopic),
                 new BrokerQueueService.Local(
                         partitions.intakes(),

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
-import io.lograft.access.Resource;
-import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.access.RoleMember;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
@@ -39,12 +39,18 @@ final class DeadLetterGuardTest {
 
     DeadLetterGuardTest() {
         access.raiseMetadataVersion(Feature.QUEUES.version());
+        bench.cluster.deadLetterCheck = (chooser, source, target) ->
+                access.authorizer.mayKeepCopying(CallerIdentity.parse(chooser), source, target);
     }
 
     private MetadataCommandReply set(String user, Map<String, String> settings) {
+        return set(access.caller(user, "test"), settings);
+    }
+
+    private MetadataCommandReply set(Caller user, Map<String, String> settings) {
         return bench.cluster.await(new DeadLetterTopicAuthorizer(topics, bench.queues())
                 .change(
-                        Optional.of(access.caller(user, "test")),
+                        Optional.of(user),
                         new DeadLetterTopicAuthorizer.Change(QUEUE, settings, List.of(), List.of(), false),
                         (set, removed, isValidateOnly) -> new DynamicConfigService(bench.cluster.metadata)
                                 .alter(SettingsOwner.group(QUEUE), set, removed, isValidateOnly)));
@@ -166,12 +172,41 @@ final class DeadLetterGuardTest {
     }
 
     @Test
+    void aChoiceWithAGroupsRightsIsTheGroupsAndEndsWithItsRights() {
+        bench.cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TOKEN_GROUPS.version()));
+        access.raiseMetadataVersion(Feature.TOKEN_GROUPS.version());
+        PartitionId invoices = bench.createTopic("billing-invoices", Map.of());
+        bench.run(invoices, new QueuePartitionAdminOperation.Start());
+        PartitionId letters = bench.createTopic("billing-letters", TAKES_LETTERS);
+        bench.createTopic("eve-letters", TAKES_LETTERS);
+        allowEve(Operation.ALL, "topic:eve*");
+        access.put(
+                AccessRule.allow("Role:billing", Operation.ALL, "topic:billing-*"),
+                RoleMember.ofGroup("billing", "/billing"));
+        Caller eve = new Caller(access.authorizer, TestAccess.withToken("eve", "/billing"), "", "Test", false);
+
+        assertThat(set(eve, Map.of(TOPIC, "eve-letters")).message()).contains("both rights");
+        assertThat(set(eve, Map.of(TOPIC, "billing-letters")).message()).isEmpty();
+        bench.produce(invoices, List.of("a"));
+        bench.work(invoices, QueueSettlement.Kind.REJECT);
+        bench.cluster.pass(2_000);
+        assertThat(bench.cluster.replica(letters).view().highWatermark()).isEqualTo(1);
+
+        access.put(AccessRule.allow("Role:billing", Operation.WRITE, "topic:billing-letters")
+                .denying());
+        bench.produce(invoices, List.of("b"));
+        bench.work(invoices, QueueSettlement.Kind.REJECT);
+        bench.cluster.pass(2_000);
+        assertThat(bench.cluster.replica(letters).view().highWatermark()).isEqualTo(1);
+        assertThat(bench.run(invoices, new QueuePartitionAdminOperation.Describe())
+                        .blockedReason())
+                .contains("their group may not write");
+    }
+
+    @Test
     void aLaterTopicSendsNoLettersUntilAUserWhoMayReadItHasChosen() {
         bench.cluster.metadata.carryOut(
                 new MetadataCommand.RaiseMetadataVersion(Feature.DEAD_LETTER_PRINCIPAL.version()));
-        BrokerAuthorizer authorizer = access.caller("eve", "test").authorizer();
-        bench.cluster.mayRead =
-                (who, topic) -> authorizer.may(CallerIdentity.parse(who), Operation.READ, Resource.topic(topic));
         read("eve", Map.of());
         PartitionId letters = bench.createTopic("eve-letters", TAKES_LETTERS);
         allowEve(Operation.ALL, "topic:eve*");

@@ -91,7 +91,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -110,7 +109,7 @@ final class TransactionalCluster implements Clock {
     Predicate<Object> isLost = request -> false;
 
     int callCount;
-    BiPredicate<String, String> mayRead = (identity, topic) -> true;
+    QueueSettingsResolver.DeadLetterCheck deadLetterCheck = (chooser, source, deadLetterTopic) -> true;
 
     /** The broker that is asked whether a queue exists. If it is null, each broker answers that itself. */
     BrokerId queueCoordinator;
@@ -242,7 +241,8 @@ final class TransactionalCluster implements Clock {
                         loops,
                         64 << 20),
                 new QueueSettingsResolver(
-                        setting -> Optional.empty(), (identity, topic) -> mayRead.test(identity, topic)));
+                        setting -> Optional.empty(),
+                        (chooser, source, target) -> deadLetterCheck.allows(chooser, source, target)));
     }
 
     DeadLetterTopicProvisioner deadLetterTopics() {

@@ -11,7 +11,8 @@ import java.util.function.Function;
 
 /**
  * Fills in the fields that a KIP-848 consumer heartbeat omits as unchanged. They come from the member's last heartbeat
- * or, at a new coordinator, from its durable state.
+ * or, at a new coordinator, from its durable state. The reader of a pattern is always the sender of the newest
+ * heartbeat, whose token may have other groups by now.
  */
 final class ConsumerHeartbeatFieldFiller {
     private ConsumerHeartbeatFieldFiller() {}
@@ -22,6 +23,7 @@ final class ConsumerHeartbeatFieldFiller {
         }
         ConsumerHeartbeat before = member.lastHeartbeat().orElseGet(() -> implied(request.groupId(), member));
         Function<Part, ConsumerHeartbeat> source = part -> request.unchanged().contains(part) ? before : request;
+        String pattern = source.apply(Part.PATTERN).subscription().pattern();
         return new ConsumerHeartbeat(
                 request.groupId(),
                 source.apply(Part.INSTANCE_ID).identity(),
@@ -32,8 +34,8 @@ final class ConsumerHeartbeatFieldFiller {
                 new GroupMemberSubscription(
                         source.apply(Part.ASSIGNOR).subscription().assignor(),
                         source.apply(Part.TOPICS).subscription().topics(),
-                        source.apply(Part.PATTERN).subscription().pattern(),
-                        source.apply(Part.PATTERN).subscription().reader()),
+                        pattern,
+                        pattern.isEmpty() ? "" : request.subscription().reader()),
                 source.apply(Part.OWNED).owned(),
                 request.maxWaitMs());
     }

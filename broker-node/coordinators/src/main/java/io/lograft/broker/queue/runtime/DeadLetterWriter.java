@@ -102,7 +102,7 @@ final class DeadLetterWriter {
                         image, term.queue, term.partition.topicPartition().topic())) {
             backOff(
                     "the user who chose '" + topicName
-                            + "' may not read this topic. Choose it again as a user who may, with lograft queue alter --dead-letter");
+                            + "' may not read this topic, or their group may not write there. Choose it again as a user who may, with lograft queue alter --dead-letter");
         } else {
             boolean copies = term.context.settings().of(image, term.queue, QueueSettingTable.SHARE_DEAD_LETTER_COPY);
             DeadLetterBatchBuilder.Content content =

@@ -12,7 +12,6 @@ import io.lograft.model.Isolation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -22,19 +21,21 @@ import java.util.function.Function;
 public final class QueueSettingsResolver {
     private final Function<Setting<?>, Optional<String>> ofBroker;
 
-    private final BiPredicate<String, String> mayRead;
+    private final DeadLetterCheck deadLetters;
+
+    /** Applies the ACLs to the stored user who chose a dead-letter topic. */
+    public interface DeadLetterCheck {
+        boolean allows(String chooser, String source, String deadLetterTopic);
+    }
 
     /** Creates a resolver for a broker without ACLs. */
     public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker) {
-        this(ofBroker, (identity, topic) -> true);
+        this(ofBroker, (chooser, source, deadLetterTopic) -> true);
     }
 
-    /**
-     * {@code ofBroker} supplies the value that the broker started with. {@code mayRead} checks whether a stored
-     * principal may read a topic.
-     */
-    public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker, BiPredicate<String, String> mayRead) {
-        this.mayRead = mayRead;
+    /** {@code ofBroker} supplies the value that the broker started with. */
+    public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker, DeadLetterCheck deadLetters) {
+        this.deadLetters = deadLetters;
         this.ofBroker = ofBroker;
     }
 
@@ -82,11 +83,12 @@ public final class QueueSettingsResolver {
     }
 
     /**
-     * Returns false if the user who chose the queue's dead-letter topic may not read the source topic {@code topic}.
+     * Returns false if the user who chose the queue's dead-letter topic may not copy from the source topic {@code topic}.
      */
     boolean allowsDeadLettersFrom(ClusterImage image, String queue, String topic) {
         String chooser = of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER);
-        return chooser.isEmpty() || mayRead.test(chooser, topic);
+        return chooser.isEmpty()
+                || deadLetters.allows(chooser, topic, of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC));
     }
 
     /** The queues whose unfinished records become dead letters before retention deletes them. */

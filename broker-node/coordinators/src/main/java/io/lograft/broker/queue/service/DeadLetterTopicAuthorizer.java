@@ -2,7 +2,9 @@ package io.lograft.broker.queue.service;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -27,7 +29,8 @@ import java.util.function.Supplier;
  *
  * <p>The broker copies the queue's records into the dead-letter topic, so the user who chooses that topic needs
  * permission to write to it, and to read the queue's topics. The user is stored with the choice, and must also be
- * allowed to read topics that the queue gains later. Thread-safe.
+ * allowed to read topics that the queue gains later. {@link AclEvaluator#mayKeepCopying} says what holds for the groups
+ * of a token. Thread-safe.
  */
 public record DeadLetterTopicAuthorizer(DeadLetterTopicProvisioner topics, QueueOperations queues) {
     private static final String TOPIC_KEY = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
@@ -88,21 +91,21 @@ public record DeadLetterTopicAuthorizer(DeadLetterTopicProvisioner topics, Queue
                         change,
                         sources -> then(prepare(caller, change, name, sources, isChoice), () -> {
                             user.filter(one -> one.may(Operation.WRITE, Resource.topic(name))
-                                            && (isChoice || mayReadAll(one, sources)))
+                                            && (isChoice || (!sources.isEmpty() && mayKeepCopying(one, sources, name))))
                                     .ifPresent(chooser -> recordChooser(plain, chooser));
                             return submission.submit(plain.set(), plain.removed(), change.isValidateOnly());
                         })));
     }
 
-    private static boolean mayReadAll(Caller user, Collection<String> sources) {
-        return !sources.isEmpty()
-                && sources.stream().allMatch(topic -> user.may(Operation.READ, Resource.topic(topic)));
+    private static boolean mayKeepCopying(Caller user, Collection<String> sources, String name) {
+        CallerIdentity stored = user.storedIdentity();
+        return sources.stream().allMatch(topic -> user.authorizer().mayKeepCopying(stored, topic, name));
     }
 
     /** Stores who chose the dead-letter topic, unless the choice needed no permission. */
     private void recordChooser(SettingChange change, Caller chooser) {
         if (chooser.authorizer().isEnforcing() && topics.image().get().supports(Feature.DEAD_LETTER_PRINCIPAL)) {
-            change.set().put(CHOOSER_KEY, chooser.identity().text());
+            change.set().put(CHOOSER_KEY, chooser.storedIdentity().text());
         } else {
             change.removed().add(CHOOSER_KEY);
         }
@@ -141,7 +144,15 @@ public record DeadLetterTopicAuthorizer(DeadLetterTopicProvisioner topics, Queue
         return caller.authorize(Operation.WRITE, Resource.topic(name))
                 .or(() -> sources.isEmpty()
                         ? caller.authorize(Operation.READ, Resource.group(queue))
-                        : refusalToRead(caller, queue, sources));
+                        : refusalToRead(caller, queue, sources))
+                .or(() -> mayKeepCopying(caller, sources, name)
+                        ? Optional.empty()
+                        : Optional.of(new Failure(
+                                ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                                "dead letters outlast a token, so either "
+                                        + caller.identity().principal()
+                                        + " or one of their groups must have both rights: read on the topics of queue '"
+                                        + queue + "', and write on topic:" + name)));
     }
 
     /** Returns an error unless the caller may read all these topics. It names no topic that the caller may not see. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +30,9 @@ public final class CredentialAuthenticator {
     static final String INVALID_CREDENTIALS = "the user's name or the password is wrong";
 
     private static final int CACHE_ENTRIES_MAX = 10_000;
+    /** The groups of a token can be a thousand times as large as the rest of its identity. */
+    private static final int CACHED_GROUP_CHARS_MAX = 2 << 20;
+
     private static final long CACHE_TTL_MS = 300_000;
     private static final int SECRET_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -43,6 +47,8 @@ public final class CredentialAuthenticator {
     private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
     /** Successful logins, indexed by an HMAC of the credentials so that no password stays on the heap. */
     private final Map<String, CachedLogin> cache = new ConcurrentHashMap<>();
+
+    private final AtomicLong cachedGroupChars = new AtomicLong();
 
     /** Creates an authenticator that reports failures without a delay. */
     public CredentialAuthenticator(
@@ -225,8 +231,10 @@ public final class CredentialAuthenticator {
     }
 
     private CallerIdentity addToCache(String key, CallerIdentity who) {
-        if (cache.size() >= CACHE_ENTRIES_MAX) {
+        int groupChars = who.groups().text().length();
+        if (cache.size() >= CACHE_ENTRIES_MAX || cachedGroupChars.addAndGet(groupChars) > CACHED_GROUP_CHARS_MAX) {
             cache.clear();
+            cachedGroupChars.set(groupChars);
         }
         cache.put(key, new CachedLogin(who, authorizer.clock().nowMs() + CACHE_TTL_MS));
         return who;

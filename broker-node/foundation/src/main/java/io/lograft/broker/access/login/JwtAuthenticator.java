@@ -19,6 +19,7 @@ import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.lograft.access.Names;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.access.TokenGroups;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.net.URL;
@@ -29,14 +30,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Validates OAuth JSON Web Tokens against their issuer's published keys (JWKS), and returns the user. Blocks while it
- * fetches the keys. Thread-safe.
+ * Validates OAuth JSON Web Tokens against their issuer's published keys (JWKS), and returns the user with their
+ * groups. Blocks while it fetches the keys. Thread-safe.
  */
 public final class JwtAuthenticator {
     /**
      * The validation settings. Issuer and audience are required, so that a token for another service is not accepted.
      */
-    public record Settings(URL keys, String issuer, Set<String> audiences, String userClaim) {}
+    public record Settings(
+            URL keys, String issuer, Set<String> audiences, String userClaim, Optional<String> groupsClaim) {}
 
     private static final int FETCH_MS_MAX = 3_000;
     private static final int KEYS_BYTES_MAX = 1 << 20;
@@ -44,9 +46,11 @@ public final class JwtAuthenticator {
 
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
     private final String userClaim;
+    private final Optional<GroupsClaim> groupsClaim;
 
     public JwtAuthenticator(Settings settings) {
         userClaim = settings.userClaim();
+        groupsClaim = settings.groupsClaim().map(GroupsClaim::new);
         // Public keys only: with HS256 any client could sign by the published key.
         Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
         algorithms.addAll(JWSAlgorithm.Family.EC);
@@ -81,12 +85,16 @@ public final class JwtAuthenticator {
             if (user == null || claims.getExpirationTime() == null) {
                 throw RequestFailedException.unauthenticated("the token is refused: it lacks exp or " + userClaim);
             }
-            return new CallerIdentity(
+            if (user.startsWith(Names.GROUP)) {
+                // An operator could not block such a user.
+                throw RequestFailedException.unauthenticated(
+                        "the token is refused: names that begin with " + Names.GROUP + " are reserved");
+            }
+            return CallerIdentity.ofToken(
                     Names.checkUser(user),
-                    CallerIdentity.Proof.TOKEN,
+                    groupsClaim.map(claim -> claim.in(claims.getClaims())).orElse(TokenGroups.NONE),
                     host,
-                    claims.getExpirationTime().toInstant().toEpochMilli(),
-                    Optional.empty());
+                    claims.getExpirationTime().toInstant().toEpochMilli());
         } catch (RateLimitReachedException askedJustNow) {
             throw new RequestFailedException(
                     new Failure(

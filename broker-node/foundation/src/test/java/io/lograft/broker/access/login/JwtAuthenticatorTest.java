@@ -34,6 +34,7 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,13 +51,23 @@ class JwtAuthenticatorTest {
     void publishKey(@TempDir Path directory) throws Exception {
         key = new ECKeyGenerator(Curve.P_256).generate();
         published = Files.writeString(directory.resolve("keys.json"), new JWKSet(key).toString());
-        tokens = new JwtAuthenticator(
-                new JwtAuthenticator.Settings(published.toUri().toURL(), "issuer", Set.of("lograft"), "sub"));
+        tokens = new JwtAuthenticator(new JwtAuthenticator.Settings(
+                published.toUri().toURL(), "issuer", Set.of("lograft"), "sub", Optional.of("groups")));
     }
 
     @Test
     void aGoodTokenNamesItsUser() throws Exception {
         assertThat(tokens.identify(signed(good()), "host").name()).isEqualTo("alice");
+    }
+
+    @Test
+    void itsGroupsCountOnlyIfTheirClaimIsNamed() throws Exception {
+        String token = signed(good().claim("groups", List.of("/billing", 42)));
+        JwtAuthenticator withoutGroups = new JwtAuthenticator(new JwtAuthenticator.Settings(
+                published.toUri().toURL(), "issuer", Set.of("lograft"), "sub", Optional.empty()));
+
+        assertThat(tokens.identify(token, "host").groups().names()).containsExactly("/billing", "42");
+        assertThat(withoutGroups.identify(token, "host").groups().names()).isEmpty();
     }
 
     @Test
@@ -112,6 +123,8 @@ class JwtAuthenticatorTest {
                 good().subject(null),
                 "sub",
                 good().subject("broker-1"),
+                "reserved",
+                good().subject("Group:billing"),
                 "reserved");
         causes.forEach((claims, cause) -> assertThatThrownBy(() -> tokens.identify(signed(claims), "host"))
                 .isInstanceOf(RequestFailedException.class)

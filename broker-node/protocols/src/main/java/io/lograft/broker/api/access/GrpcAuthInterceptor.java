@@ -23,6 +23,7 @@ import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.GrpcCallMemoryLimiter;
+import io.lograft.broker.transport.OnBehalfHeaders;
 import io.lograft.broker.transport.ProxiedClientAddresses;
 import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientUsageKey;
@@ -256,11 +257,10 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
     }
 
     private static CallerIdentity effectiveIdentity(CallerIdentity identity, Metadata headers) {
-        String other = headers.get(CallHeaders.ON_BEHALF_OF);
-        if (other != null && !identity.isBroker()) {
+        if (headers.containsKey(CallHeaders.ON_BEHALF_OF) && !identity.isBroker()) {
             throw RequestFailedException.unauthenticated(
                     "only brokers may call on behalf of others, and " + identity.principal() + " is not a broker");
         }
-        return other == null ? identity : CallerIdentity.parse(other);
+        return OnBehalfHeaders.userIn(headers).orElse(identity);
     }
 }

@@ -11,6 +11,7 @@ import io.lograft.broker.access.AclNearMissFinder;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.access.TokenGroups;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.GrpcCallerContext;
@@ -104,8 +105,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         String host = request.getHost().isEmpty()
                 ? GrpcCallerContext.current().orElseThrow().identity().host()
                 : address(request.getHost());
-        CallerIdentity who = new CallerIdentity(
-                valid(() -> Names.checkUser(request.getUser())), CallerIdentity.Proof.CERTIFICATE, host);
+        CallerIdentity who = valid(() -> explainedUser(request, host));
         Operation operation = valid(() -> Operation.parse(request.getOperation()));
         Resource resource = valid(() -> Resource.parse(request.getResource()));
         AclEvaluator acls = authorizer.acls();
@@ -131,7 +131,20 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                         .setReason(reason)
                         .setSuperUser(decision.basis() == AclEvaluator.Basis.SUPER_USER)
                         .addAllNearMisses(new AclNearMissFinder(acls, who, operation, resource).find())
+                        .addAllRoles(acls.roles().describe(who))
+                        .setGroupCount(request.getGroupsCount())
                         .build());
+    }
+
+    /** A user with groups has signed in with a token, and so is no super user. */
+    private static CallerIdentity explainedUser(ExplainAccessRequest request, String host) {
+        TokenGroups groups = TokenGroups.of(request.getGroupsList());
+        if (groups.isEmpty()) {
+            return new CallerIdentity(Names.checkUser(request.getUser()), CallerIdentity.Proof.CERTIFICATE, host);
+        }
+        return request.getUser().isEmpty()
+                ? CallerIdentity.anyMemberOf(groups, host)
+                : CallerIdentity.ofToken(Names.checkUser(request.getUser()), groups, host, CallerIdentity.NEVER);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lograft.broker.api.group;
 
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
@@ -48,7 +49,8 @@ public final class GroupRequestDecoder {
                         message.getTopicsList(),
                         message.getTopicPattern(),
                         GrpcCallerContext.current()
-                                .map(caller -> caller.readerOf(message.getTopicPattern()))
+                                .filter(caller -> !message.getTopicPattern().isEmpty())
+                                .map(Caller::patternReader)
                                 .orElse("")),
                 partitions(message.getOwnedList()),
                 Math.max(0, message.getMaxWaitMs()));

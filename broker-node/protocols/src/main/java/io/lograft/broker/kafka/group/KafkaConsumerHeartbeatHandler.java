@@ -53,6 +53,10 @@ public final class KafkaConsumerHeartbeatHandler implements KafkaRequestHandler 
             request.setMemberId(UUID.randomUUID().toString());
         }
         String pattern = request.subscribedTopicRegex() == null ? "" : request.subscribedTopicRegex();
+        // A heartbeat that leaves the pattern out keeps that of the last one.
+        boolean mayHavePattern = request.subscribedTopicRegex() == null
+                ? request.memberEpoch() != GroupRequest.ConsumerHeartbeat.JOINING
+                : !pattern.isEmpty();
         GroupRequest.ConsumerHeartbeat heartbeat = new GroupRequest.ConsumerHeartbeat(
                 request.groupId(),
                 new GroupMemberIdentity(
@@ -66,7 +70,7 @@ public final class KafkaConsumerHeartbeatHandler implements KafkaRequestHandler 
                         KafkaProtocolConstants.orEmpty(request.serverAssignor()),
                         Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()),
                         pattern,
-                        call.caller().readerOf(pattern)),
+                        mayHavePattern ? call.caller().patternReader() : ""),
                 owned(request),
                 0,
                 unchanged(request));
