@@ -165,6 +165,7 @@ final class ClientArchitectureTest {
                     "com.google.protobuf",
                     "org.slf4j",
                     "io.micrometer..",
+                    "io.opentelemetry..",
                     "java..");
 
     /** These hand out all others. Released signatures keep them in the package of the records and exceptions. */
@@ -214,6 +215,16 @@ final class ClientArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.micrometer..");
+
+    private static final String TRACING = ".*[.](LograftTracing|OpenTelemetryClientTracer|OpenTelemetryHeaders).*";
+
+    @ArchTest
+    static final ArchRule OPENTELEMETRY_IS_OPTIONAL = noClasses()
+            .that()
+            .haveNameNotMatching(TRACING)
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io[.]opentelemetry[.].*|" + TRACING);
 
     @ArchTest
     static final ArchRule TYPED_VIEWS_STAND_ON_THE_API = classes()

@@ -2,6 +2,7 @@ package io.lograft.client;
 
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.group.TopicSubscription;
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.ListOffsetsClient;
 import io.lograft.client.transport.Session;
@@ -467,6 +468,12 @@ public final class Consumer implements AutoCloseable {
 
     String groupName() {
         return groupName;
+    }
+
+    /** Starts the span of a record's handler, or returns null if the connection is not traced. */
+    ClientTracer.ProcessSpan startProcessSpan(ConsumerRecord record) {
+        ClientTracer tracer = session.tracer();
+        return tracer == null ? null : tracer.startProcess(record.received(groupName));
     }
 
     long observedLag() {

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.model.FutureErrors;
 import java.time.Duration;
@@ -74,7 +75,12 @@ final class ConsumerProcessLoop {
 
     private void handle(ConsumerRecord record) {
         try (HandlerSendTracker sends = HandlerSendTracker.begin()) {
-            handler.handle(record);
+            ClientTracer.ProcessSpan span = consumer.startProcessSpan(record);
+            if (span == null) {
+                handler.handle(record);
+            } else {
+                span.run(() -> handler.handle(record));
+            }
             if (!sends.isSettled()) {
                 sending.add(new Sending(record, sends));
             }

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
@@ -134,6 +135,11 @@ public final class ConsumerRecord {
     /** Returns the value of the last header with this name as UTF-8 text, or null; see {@link #header}. */
     public String headerText(String name) {
         return text(header(name));
+    }
+
+    /** Describes the record for the span of its handler. */
+    ClientTracer.Received received(String group) {
+        return new ClientTracer.Received(topicPartition, offset(), headers(), group, ClientTracer.Received.NO_ATTEMPT);
     }
 
     /** For example {@code orders-3@42}. */

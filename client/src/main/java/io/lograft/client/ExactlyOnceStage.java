@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.client.core.produce.ClientTransactionStateMachine;
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -131,8 +132,11 @@ public final class ExactlyOnceStage implements AutoCloseable {
         long limitNs = producer.transactionTimeout().toNanos() / 4;
         int count = 0;
         for (ConsumerRecord record : records) {
-            for (ProducerRecord output : function.apply(record)) {
-                var unused = producer.send(output);
+            ClientTracer.ProcessSpan span = consumer.startProcessSpan(record);
+            if (span == null) {
+                send(function.apply(record));
+            } else {
+                span.run(() -> send(function.apply(record)));
             }
             count++;
             if (System.nanoTime() - beganNs >= limitNs) {
@@ -145,6 +149,12 @@ public final class ExactlyOnceStage implements AutoCloseable {
             pollRecordsMax = Math.max(1, (int) (count / share / 2));
         }
         return count;
+    }
+
+    private void send(List<ProducerRecord> outputs) {
+        for (ProducerRecord output : outputs) {
+            var unused = producer.send(output);
+        }
     }
 
     private static Map<TopicPartition, OffsetAndMetadata> offsetsAfter(List<ConsumerRecord> records) {

@@ -9,6 +9,7 @@ import io.lograft.client.serde.Serializer;
 import io.lograft.client.serde.TypedConsumer;
 import io.lograft.client.serde.TypedProducer;
 import io.lograft.client.transport.ClientMetricsObservers;
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -324,6 +325,10 @@ public final class Lograft implements AutoCloseable {
 
     ClientMetricsObservers observers() {
         return session.observers();
+    }
+
+    void traceWith(ClientTracer tracer) {
+        session.traceWith(tracer);
     }
 
     /** Returns the number of pending records of all producers. */

@@ -5,6 +5,7 @@ import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionSenderConfig;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ClientRpcSender;
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.ProducerPartitionWriter;
 import io.lograft.client.transport.ProducerRecordCounters;
@@ -247,6 +248,27 @@ public final class Producer implements AutoCloseable {
 
     void append(ProducerRecord given, SendResultNotifier outcome) {
         ProducerRecord record = options.interceptor().onSend(given);
+        ClientTracer tracer = session.tracer();
+        if (tracer == null) {
+            enqueue(record, outcome);
+        } else {
+            enqueueTraced(record, outcome, tracer.startSend(record.topic(), record.headers()));
+        }
+    }
+
+    private void enqueueTraced(ProducerRecord record, SendResultNotifier outcome, ClientTracer.SendSpan span) {
+        ProducerRecord traced = record.withOnlyHeaders(span.headers());
+        // A record that fits only without the trace's headers is sent without them.
+        boolean fits = sizeBytesMax(traced) <= options.recordBytesMax();
+        try {
+            enqueue(fits ? traced : record, new TracedSendResultNotifier(outcome, span));
+        } catch (Throwable e) {
+            span.failed(e.getClass().getName(), e.toString());
+            throw e;
+        }
+    }
+
+    private void enqueue(ProducerRecord record, SendResultNotifier outcome) {
         counts.addSent();
         outcome.countedBy(counts);
         long sizeMax = sizeBytesMax(record);

@@ -163,6 +163,11 @@ public final class ProducerRecord {
         return deliverAt(Instant.now().plus(delay));
     }
 
+    /** Returns a copy with this immutable list in place of its headers. */
+    ProducerRecord withOnlyHeaders(List<RecordHeader> all) {
+        return new ProducerRecord(topic, partition, key, value, all, timestampMs, deliverAtMs);
+    }
+
     /** Returns the earliest delivery time, or 0 without a delay. */
     long deliverAtMs() {
         return deliverAtMs;

@@ -3,6 +3,7 @@ package io.lograft.client.queue;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.client.core.queue.QueueWorkerDecision;
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.queue.LeasedRecord;
 import io.lograft.client.transport.queue.QueueWorkerRuntime;
 import io.lograft.model.ErrorCode;
@@ -28,6 +29,8 @@ public final class Delivery {
     private final String member;
     private final LeasedRecord leased;
     private final ConsumerRecord record;
+    /** The first settlement that the application has asked for, or null. */
+    private volatile QueueWorkerDecision decision;
 
     Delivery(QueueWorkerRuntime runtime, String member, LeasedRecord leased, ConsumerRecord record) {
         this.runtime = runtime;
@@ -87,6 +90,9 @@ public final class Delivery {
     public CompletableFuture<Void> settle(DeliveryOutcome outcome) {
         outcome.checkBackoff(leased.terms().retentionMs());
         if (outcome.decision.kind() != QueueWorkerDecision.Kind.RENEW) {
+            if (decision == null) {
+                decision = outcome.decision;
+            }
             runtime.settle(leased, outcome.decision);
             return leased.ended();
         }
@@ -122,6 +128,21 @@ public final class Delivery {
                         record.offset(),
                         leased.terms().retentionMs())
                 .text();
+    }
+
+    /** Runs the handler in a span, which also fails if the handler retries or rejects the record without throwing. */
+    void handleTraced(ClientTracer tracer, String queue, QueueHandler handler) throws Exception {
+        ClientTracer.ProcessSpan span = tracer.startProcess(new ClientTracer.Received(
+                record.topicPartition(), record.offset(), record.headers(), queue, attempt()));
+        span.run(() -> {
+            handler.handle(this);
+            QueueWorkerDecision made = decision;
+            if (made != null
+                    && (made.kind() == QueueWorkerDecision.Kind.RETRY
+                            || made.kind() == QueueWorkerDecision.Kind.REJECT)) {
+                span.failed(made.kind().name(), made.reason());
+            }
+        });
     }
 
     /** For example {@code orders-3@42, attempt 2}. */

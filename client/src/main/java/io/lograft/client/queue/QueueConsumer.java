@@ -4,6 +4,7 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.queue.ClientQueueWorkerSettings;
 import io.lograft.client.transport.queue.LeasedRecord;
@@ -209,7 +210,7 @@ public final class QueueConsumer implements AutoCloseable {
         }
         QueueWorkerRuntime running = subscribed();
         QueueConsumerHandlerThreads threads =
-                new QueueConsumerHandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), handler);
+                new QueueConsumerHandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), traced(handler));
         synchronized (this) {
             if (handlers != null) {
                 throw new IllegalStateException("the worker processes records already");
@@ -229,6 +230,17 @@ public final class QueueConsumer implements AutoCloseable {
         }
         close();
         threads.throwIfFailed();
+    }
+
+    private QueueHandler traced(QueueHandler handler) {
+        return delivery -> {
+            ClientTracer tracer = session.tracer();
+            if (tracer == null) {
+                handler.handle(delivery);
+            } else {
+                delivery.handleTraced(tracer, queue, handler);
+            }
+        };
     }
 
     /**

@@ -29,12 +29,16 @@ public final class Session implements AutoCloseable {
     private final AppendAtOffsetSender transfers;
     private final boolean isEncrypted;
     private final long connectTimeoutMs;
-    private final boolean ownsLoop;
+
+    /** The session whose loop this one shares, or null. */
+    private final Session owner;
+
+    private volatile ClientTracer tracer;
 
     /** Creates a session. One bootstrap broker must be reachable within the connect timeout. */
     public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ClientChannelSecurity security) {
         this.connectTimeoutMs = connectTimeoutMs;
-        ownsLoop = true;
+        owner = null;
         loop = new ClientLoop();
         isEncrypted = security.isEncrypted();
         connections = new ClientConnectionPool(loop, bootstrap, security);
@@ -47,7 +51,7 @@ public final class Session implements AutoCloseable {
     /** Shares the loop, connections and metadata of another session, and adds headers to its own calls. */
     public Session(Session shared, ClientChannelSecurity headers) {
         connectTimeoutMs = shared.connectTimeoutMs;
-        ownsLoop = false;
+        owner = shared;
         loop = shared.loop;
         isEncrypted = shared.isEncrypted;
         connections = new ClientConnectionPool(shared.connections, headers);
@@ -122,6 +126,16 @@ public final class Session implements AutoCloseable {
         return observers;
     }
 
+    /** Returns this session's tracer, or else that of the session which it shares, or null if nothing is traced. */
+    public ClientTracer tracer() {
+        ClientTracer own = tracer;
+        return own != null || owner == null ? own : owner.tracer();
+    }
+
+    public void traceWith(ClientTracer installed) {
+        tracer = installed;
+    }
+
     public ProducerRuntime producer(ProducerRuntimeSettings settings) {
         return new ProducerRuntime(loop, metadata, connections, calls, settings, observers);
     }
@@ -133,7 +147,7 @@ public final class Session implements AutoCloseable {
     /** Ends all calls and the thread. Pending calls fail. Does nothing if the thread is another session's. */
     @Override
     public void close() {
-        if (!ownsLoop) {
+        if (owner != null) {
             return;
         }
         CompletableFuture<List<ManagedChannel>> ended = new CompletableFuture<>();
