@@ -82,6 +82,11 @@ final class RestProduceRecords {
         records.set(index, record);
     }
 
+    /** Puts a record in the place of another whose key and value it shares, which takes no more memory. */
+    void replaceSharingBytes(int index, PublishOneRequest record) {
+        records.set(index, record);
+    }
+
     /** Leaves a record out, or throws {@link RequestFailedException} unless the request skips such records. */
     void refuse(int index, Failure why) {
         refusals.set(

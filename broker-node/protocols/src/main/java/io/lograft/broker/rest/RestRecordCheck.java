@@ -67,6 +67,13 @@ final class RestRecordCheck {
         return delayFault(request.getRecord().getDeliverAtMs(), timestampMs).or(() -> batchFault(record, timestampMs));
     }
 
+    /** Returns true if a record that has passed still does with more headers. Only a large one is checked again. */
+    boolean stillFits(PublishOneRequest grown) {
+        long batchBytesMax = BatchHeader.SIZE_BYTES + 2 * sizeBytesMax(grown.getRecord()) + CODEC_OVERHEAD_BYTES;
+        return batchBytesMax <= Math.min(RECORD_BYTES_MAX, rules.produce().batchBytesMax())
+                || fault(grown).isEmpty();
+    }
+
     /** This is at least the SDK's estimate, which allows three bytes for each character of a header's name. */
     private static long sizeBytesMax(NewRecord record) {
         long headerBytes = record.getDeliverAtMs() == 0 ? 0 : DELIVER_AT_BYTES;

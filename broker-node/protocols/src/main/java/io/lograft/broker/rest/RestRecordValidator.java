@@ -37,8 +37,10 @@ public record RestRecordValidator(
      * request's address or the topic, because then skipping would drop every record of a sender.
      *
      * @param partition the one that the address names for all records
+     * @return the check that the accepted records have passed
      */
-    void validate(Caller caller, RestProduceRecords records, Optional<Integer> partition, HttpWorkTimer timer) {
+    RestRecordCheck validate(
+            Caller caller, RestProduceRecords records, Optional<Integer> partition, HttpWorkTimer timer) {
         String topic = records.topic();
         long wallMs = clock.wallMs();
         TopicWriteRules rules = topics.apply(topic)
@@ -51,6 +53,7 @@ public record RestRecordValidator(
                     return fresh;
                 });
         new RestSchemaCheck(schemas, rules.produce().schemas(), caller, timer).run(records);
+        return new RestRecordCheck(rules, wallMs);
     }
 
     private static boolean takesAll(TopicWriteRules rules, RestProduceRecords records, long wallMs) {

@@ -26,7 +26,8 @@ import java.util.function.Function;
 public record RestWriteEndpoints(
         RestRecordValidator validator, RestSchemaEncoders encoders, RestSkippedRecordCounter skipped) {
     /** The parameters of every route that writes. */
-    static final String PARAMETERS = "producer sequence on_error schema key_schema message_type timestamp_unit";
+    static final String PARAMETERS =
+            "producer sequence on_error schema key_schema message_type timestamp_unit trace_headers";
 
     /** The largest key or value that is encoded by a schema. The work on it fits a user's smallest share. */
     private static final int ENCODED_JSON_BYTES_MAX = 512 << 10;
@@ -67,6 +68,7 @@ public record RestWriteEndpoints(
                         .orElse(RestProduceRecords.OnError.FAIL),
                 call.parameters().choice("timestamp_unit", RestTimestampUnit.class),
                 call.memory());
+        RestTraceHeaders trace = RestTraceHeaders.of(call.request(), call.parameters());
         authorize(call);
         WebResponse response;
         try (HttpWorkTimer timer = new HttpWorkTimer(call.caller())) {
@@ -76,7 +78,8 @@ public record RestWriteEndpoints(
                 throw RestErrorException.invalid("the body has no records");
             }
             encode(call, records, timer);
-            validator.validate(call.caller(), records, partition, timer);
+            RestRecordCheck passed = validator.validate(call.caller(), records, partition, timer);
+            timer.run(() -> trace.addTo(records, passed::stillFits));
             response = writer.write(call, records);
         }
         // After a failure the request is repeated, and its records would be counted twice.

@@ -151,7 +151,8 @@ abstract class RestApiRig {
         Map<String, List<String>> byName = new HashMap<>();
         for (String header : headers) {
             String[] parts = header.split(": ", 2);
-            byName.put(parts[0].toLowerCase(Locale.ROOT), List.of(parts[1]));
+            byName.computeIfAbsent(parts[0].toLowerCase(Locale.ROOT), name -> new ArrayList<>())
+                    .add(parts[1]);
         }
         InetAddress here = InetAddress.getLoopbackAddress();
         WebResponse response = router.serve(new WebRequest(
