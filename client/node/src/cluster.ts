@@ -36,6 +36,8 @@ export interface ConnectOptions {
   discover?: boolean;
   /** Connects through the web proxy that grpc_proxy, https_proxy or http_proxy names. Default: false. */
   useProxy?: boolean;
+  /** If false, this client makes no spans and adds no headers, even if the application uses OpenTelemetry. Default: true. */
+  tracing?: boolean;
   /** Is told of retries and of commits that failed. Default: console.warn. */
   onWarning?: (message: string) => void;
 }
@@ -52,6 +54,7 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
     publishBufferBytes = 512 << 20,
     discover = true,
     useProxy = false,
+    tracing = true,
     onWarning = (message: string) => console.warn(`lograft: ${message}`),
   }: ConnectOptions = typeof options === "string" ? { brokers: options } : options;
   const addresses = (typeof brokers === "string" ? brokers.split(",") : brokers).map((each) => each.trim());
@@ -64,7 +67,7 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   if (!(publishBufferBytes > 0)) throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
   const currentSecurity = () => (typeof security === "string" ? readDirectory(security) : security);
   const sessionMs = checkedMs("sessionTimeoutMs", sessionTimeoutMs, 1_000, 3_600_000);
-  const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy, sessionMs);
+  const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy, sessionMs, tracing);
   await findBroker(connection, connectTimeoutMs);
   if (discover) await followBrokers(connection);
   return new Cluster(connection, publishTimeoutMs, publishBufferBytes);

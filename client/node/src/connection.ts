@@ -131,6 +131,7 @@ export class Connection {
     readonly warn: (message: string) => void,
     private readonly useProxy = false,
     readonly sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
+    readonly tracing = true,
   ) {
     this.#addresses = listed;
   }

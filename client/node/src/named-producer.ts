@@ -5,6 +5,7 @@ import { murmur2 } from "./partitioner";
 import { type Message, sizeToPublish, toWire } from "./records";
 import { type Sequenced, SequencedOutbox, type SequencedPublished } from "./sequenced-outbox";
 import { within } from "./timeouts";
+import { endedBy, type Send, tracerOf } from "./tracing";
 
 const NAME_LENGTH_MAX = 249;
 const TICK_MS = 100;
@@ -58,10 +59,12 @@ export class NamedProducer {
 
   /** Writes a record, unless its sequence was written before. You need not wait for one record before the next. */
   publish(message: SequencedMessage): Promise<SequencedPublished> {
-    return new Promise((resolve, reject) => {
+    let send = undefined as Send | undefined;
+    const result = new Promise<SequencedPublished>((resolve, reject) => {
       if (this.#isClosed) throw new Error("the producer is closed");
       const outcome = new Promise<SequencedPublished | undefined>((written, failed) => {
         const record = toWire(message);
+        send = tracerOf(this.#connection)?.startSend(record);
         const queued = { sequence: message.sequence, record, size: sizeToPublish(record), at: performance.now(), resolve: written, reject: failed };
         if (this.#outbox.add(queued)) {
           this.#sending ??= this.#sendAll();
@@ -77,6 +80,7 @@ export class NamedProducer {
       };
       this.#lastOutcome = Promise.all([this.#lastOutcome, outcome.then((published) => published && resolve(published), fail)]).then(() => {});
     });
+    return send ? endedBy([send], result, (place) => [place]) : result;
   }
 
   /**

@@ -1,10 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { type Connection, Retries } from "./connection";
 import { LograftError } from "./errors";
+import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import { Outbox } from "./outbox";
 import { PublishStream } from "./publish-stream";
 import { type Message, type Published, RECORD_OVERHEAD_BYTES, sizeToPublish, toWire } from "./records";
 import type { Outcome } from "./send-window";
+import { type Send, tracerOf } from "./tracing";
 
 const TICK_MS = 100;
 // An open stream keeps the process alive, so an idle one is closed.
@@ -53,12 +55,22 @@ export class Publisher {
   add(message: Message, outcome: Outcome): void {
     if (this.#giveUpAt !== undefined) throw new Error("the cluster is closed");
     const record = toWire(message);
+    const send = tracerOf(this.connection)?.startSend(record);
+    try {
+      this.#queue(message.topic, record, send ? ending(send, outcome) : outcome);
+    } catch (error) {
+      send?.failed(error);
+      throw error;
+    }
+  }
+
+  #queue(topic: string, record: PublishOneRequest, outcome: Outcome): void {
     const size = sizeToPublish(record);
     if (this.#isFull) {
       const cure = "await earlier records, use publishAll, or raise publishBufferBytes";
       throw new LograftError("BUSY", `the ${this.#outbox.count} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
     }
-    this.#outbox.add({ topic: message.topic, record, size, outcome, at: performance.now() });
+    this.#outbox.add({ topic, record, size, outcome, at: performance.now() });
     this.#wake();
   }
 
@@ -183,4 +195,18 @@ export class Publisher {
     this.#outbox.onStreamEnd(this.#stream);
     this.#stream = undefined;
   }
+}
+
+/** Ends the span before it passes the outcome on. */
+function ending(send: Send, outcome: Outcome): Outcome {
+  return {
+    resolve(published) {
+      send.written(published);
+      outcome.resolve(published);
+    },
+    reject(error) {
+      send.failed(error);
+      outcome.reject(error);
+    },
+  };
 }

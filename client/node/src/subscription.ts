@@ -1,11 +1,14 @@
 import type { Seek } from "./assignment";
 import { nextBatchSize, TransactionBuilder } from "./batch-sizes";
 import type { Connection } from "./connection";
+import { LograftError } from "./errors";
+import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import { LoopScope, runAsHandler } from "./handler-scope";
 import { Reader } from "./reader";
 import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
 import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
 import { checkedMs } from "./timeouts";
+import { type Send, tracerOf } from "./tracing";
 
 // Transactions are short, because partitions are released only between them.
 const TRANSFORM_MS = 1_000;
@@ -25,6 +28,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
    * @internal
    */
   use?: Use;
+  readonly #connection: Connection;
   readonly #reader: Reader;
   readonly #options: SubscribeOptions;
   readonly #scope = new LoopScope();
@@ -44,6 +48,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
   /** @internal */
   constructor(connection: Connection, topics: string[], options: SubscribeOptions, onEnd: () => void) {
     checkOptions(options);
+    this.#connection = connection;
     this.#reader = new Reader(connection, topics, options);
     this.#options = options;
     this.#batchMs = pollIntervalMs(options) / 2;
@@ -101,15 +106,26 @@ export class Subscription implements AsyncIterable<LogRecord> {
     this.#reader.isTransactional = true;
     this.#batchSize = 1;
     this.#batchMs = Math.min(this.#batchMs, TRANSFORM_MS);
+    const unconfirmed: Send[] = [];
     await runAsHandler(async () => {
       try {
         for (let batch = await this.#next(maxRecords); batch.length > 0; batch = await this.#next(maxRecords)) {
-          await this.#transformBatch(transactionalId, results, batch);
+          await this.#transformBatch(transactionalId, results, batch, unconfirmed);
+          for (const send of unconfirmed.splice(0)) send.failed(new LograftError("TRANSACTION_ABORTED", "the transaction was not confirmed"));
         }
+      } catch (error) {
+        for (const send of unconfirmed) send.failed(error);
+        throw error;
       } finally {
         await this.#leave();
       }
     });
+  }
+
+  /** Runs your work on a record in a span that continues its trace, and returns the result. Without OpenTelemetry it only runs it. */
+  async trace<Result>(record: LogRecord, work: () => Result): Promise<Awaited<Result>> {
+    const tracer = tracerOf(this.#connection);
+    return await (tracer ? tracer.process(record, { group: this.#options.group }, work) : work());
   }
 
   /** Commits now, including the current record, and waits for the broker. */
@@ -252,19 +268,32 @@ export class Subscription implements AsyncIterable<LogRecord> {
     this.#taken.count = 0;
   }
 
-  async #transformBatch(transactionalId: string, results: Results, batch: LogRecord[]): Promise<void> {
+  /** Leaves the spans of the results that are not committed in `unconfirmed`. */
+  async #transformBatch(transactionalId: string, results: Results, batch: LogRecord[], unconfirmed: Send[]): Promise<void> {
     const reader = this.#reader;
     const request = { transactionalId, group: this.#options.group };
     const builder = new TransactionBuilder();
+    const tracer = tracerOf(this.#connection);
+    const tracedResults = async (record: LogRecord) => {
+      const outputs = [...(await results(record))].map(toWire);
+      if (tracer) for (const output of outputs) unconfirmed.push(tracer.startSend(output));
+      return outputs;
+    };
+    const commit = async (part?: { records: PublishOneRequest[] }) => {
+      const isWritten = await reader.transact({ ...request, ...part });
+      if (isWritten) for (const send of unconfirmed.splice(0, part?.records.length ?? 0)) send.written();
+      return isWritten;
+    };
     for (const record of batch) {
-      const full = builder.add(record, [...(await results(record))].map(toWire));
-      if (full && !(await reader.transact({ ...request, ...full }))) return;
+      const outputs = tracer ? await tracer.process(record, request, () => tracedResults(record)) : [...(await results(record))].map(toWire);
+      const full = builder.add(record, outputs);
+      if (full && !(await commit(full))) return;
       if (this.#isOver || reader.isBroken) break;
       reader.showProgress(performance.now());
     }
     // The time of the last transaction does not count, or a long link would shrink the batches to one record.
     this.#adjustBatchSize(performance.now());
-    await reader.transact({ ...request, ...builder.finish() });
+    await commit(builder.finish());
     reader.dropCurrent();
   }
 

@@ -3,9 +3,11 @@
 import { committedOffset } from "./admin";
 import { type Connection, type Link, logService, Retries } from "./connection";
 import { known, LograftError } from "./errors";
+import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
 import type { TransactResponse__Output } from "./generated/lograft/v1/TransactResponse";
 import { type Message, type Published, toWire } from "./records";
+import { endedBy, tracerOf } from "./tracing";
 
 const TIMEOUT_MS = 90_000;
 const OPEN_OUTCOMES = ["OUTCOME_UNKNOWN", "UNAVAILABLE", "REQUEST_TIMED_OUT"];
@@ -29,6 +31,13 @@ export class Transactions {
 
   async write(transactionalId: string, messages: Iterable<Message>, group?: string): Promise<Published[]> {
     const records = [...messages].map(toWire);
+    const tracer = tracerOf(this.connection);
+    if (!tracer) return this.#write(transactionalId, records, group);
+    const sends = records.map((record) => tracer.startSend(record));
+    return endedBy(sends, this.#write(transactionalId, records, group), (places) => places);
+  }
+
+  async #write(transactionalId: string, records: PublishOneRequest[], group?: string): Promise<Published[]> {
     const retries = new Retries(this.connection.warn);
     const deadline = performance.now() + this.timeoutMs;
     // The last attempt still gets a second.

@@ -7,6 +7,7 @@ import type { WorkResponse__Output } from "./generated/lograft/v1/WorkResponse";
 import { runAsHandler } from "./handler-scope";
 import { fromWire, type LogRecord } from "./records";
 import type { QueuedStream } from "./stream";
+import { tracerOf } from "./tracing";
 
 const WAIT_MS = 1_000;
 const CLOSE_TIMEOUT_MS = 10_000;
@@ -174,8 +175,12 @@ export class Worker {
 
   async #outcome(handler: Handler, delivery: WorkDelivery__Output): Promise<Settle> {
     const record = fromWire(delivery.record as NonNullable<typeof delivery.record>);
+    const { attempt } = delivery;
+    const tracer = tracerOf(this.#connection);
+    const handle = () => handler({ record, attempt });
+    const work = tracer ? () => tracer.process(record, { group: this.#start.queue, attempt }, handle) : handle;
     try {
-      if (!types.isGeneratorObject(await runAsHandler(() => handler({ record, attempt: delivery.attempt })))) return { action: "WORK_ACTION_ACK" };
+      if (!types.isGeneratorObject(await runAsHandler(work))) return { action: "WORK_ACTION_ACK" };
       this.#fault = new TypeError(NO_GENERATOR);
       this.stop();
       return { action: "WORK_ACTION_UNTRIED" };

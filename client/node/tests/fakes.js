@@ -28,7 +28,7 @@ exports.scriptedConnection = (...scripts) => {
   const unopened = [...links];
   const avoided = [];
   const warnings = [];
-  return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warnings, warn: (message) => warnings.push(message), sessionTimeoutMs: 30_000 };
+  return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warnings, warn: (message) => warnings.push(message), sessionTimeoutMs: 30_000, tracing: true };
 };
 
 /** A response of a Subscribe stream. */

@@ -26,6 +26,7 @@ from ._records import Data, Headers, Message, Published, as_bytes, encode, epoch
 from ._security import Security
 from ._subscription import Subscription
 from ._timeouts import DEFAULT_TIMEOUTS, POLL_INTERVAL_MAX
+from ._tracing import is_traced, publish_traced
 from ._transactions import Transactions
 from ._worker import Worker
 from .v1 import log_service_pb2 as log
@@ -45,6 +46,7 @@ def connect(
     session_timeout: float = DEFAULT_TIMEOUTS["session_timeout"],
     discover: bool = True,
     use_proxy: bool = False,
+    tracing: bool = True,
 ) -> "Cluster":
     """Connects and signs in. Raises LograftError if the credentials are wrong, or if no broker answers.
 
@@ -56,6 +58,7 @@ def connect(
     :param session_timeout: after how many seconds a frozen process loses its partitions and leases; from 1 to 3,600.
     :param discover: if False, only the given brokers are used, in their order.
     :param use_proxy: connects through the web proxy that grpc_proxy, https_proxy or http_proxy names.
+    :param tracing: if False, this client makes no spans and adds no headers, even if the application uses OpenTelemetry.
     """
     _process.prepare()
     listed = (os.environ.get("LOGRAFT_BOOTSTRAP") or "localhost:7400") if brokers is None else brokers
@@ -71,7 +74,9 @@ def connect(
     def current_security() -> Security | None:
         return source if source is None or isinstance(source, Security) else Security.from_directory(source)
 
-    connection = Connection(addresses, current_security, client_id, use_proxy=use_proxy, session_timeout=session_timeout)
+    connection = Connection(
+        addresses, current_security, client_id, use_proxy=use_proxy, session_timeout=session_timeout, tracing=tracing
+    )
     find_broker(connection, connect_timeout)
     if discover:
         follow_brokers(connection)
@@ -119,6 +124,8 @@ class Cluster:
         Blocks while 10,000 records or 32 MiB are waiting. See :class:`Message` for the arguments.
         """
         self._connection.check_process()
+        if is_traced(self._connection):
+            return publish_traced(self._publisher, Message(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms))
         key = as_bytes(key)
         return self._publisher.publish(topic, partition, key, encode(value, key, headers, timestamp_ms, deliver_at_ms))
 

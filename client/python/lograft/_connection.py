@@ -116,8 +116,10 @@ class Connection:
         *,
         use_proxy: bool = False,
         session_timeout: float = DEFAULT_TIMEOUTS["session_timeout"],
+        tracing: bool = True,
     ) -> None:
         self.listed = listed
+        self.tracing = tracing
         self.closed = threading.Event()
         self.is_outdated = True
         """True until brokers are learned, and again once one has failed."""

@@ -6,6 +6,7 @@ import math
 import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
+from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
@@ -65,10 +66,11 @@ class Handling:
         self._thread: threading.Thread | None = None
         self._started: Future[tuple[asyncio.AbstractEventLoop, asyncio.Event]] = Future()
 
-    def outcome(self, delivery: Delivery) -> log.WorkRequest.Settle:
-        """Raises UnusableHandler, and what is no Exception, such as SystemExit."""
+    def outcome(self, delivery: Delivery, span: AbstractContextManager[None]) -> log.WorkRequest.Settle:
+        """Runs the handler in the span. Raises UnusableHandler, and what is no Exception, such as SystemExit."""
         try:
-            self._finish(self._handler(delivery))
+            with span:
+                self._finish(self._handler(delivery))
         except UnusableHandler:
             raise
         except Reject as rejection:

@@ -6,7 +6,8 @@ from concurrent.futures import Future
 
 from ._connection import Connection
 from ._publisher import Publisher
-from ._records import Data, Headers, Published, as_bytes, encode
+from ._records import Data, Headers, Message, Published, as_bytes, encode
+from ._tracing import is_traced, publish_traced
 
 
 class NamedProducer:
@@ -44,6 +45,9 @@ class NamedProducer:
         :param partition: set it if the topic may get more partitions between a record and its resend by a new producer.
         """
         self._connection.check_process()
+        if is_traced(self._connection):
+            message = Message(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms)
+            return publish_traced(self._publisher, message, operator.index(sequence))
         key = as_bytes(key)
         encoded = encode(value, key, headers, timestamp_ms, deliver_at_ms)
         return self._publisher.publish(topic, partition, key, encoded, operator.index(sequence))

@@ -16,6 +16,7 @@ from ._records import Message, Partition, Record, epoch_ms
 from ._subscribe_stream import TICK, SubscribeStream
 from ._timeouts import DEFAULT_TIMEOUTS, Pace
 from ._topic_changes import TopicChanges
+from ._tracing import TransactionSends, processing
 from ._transaction_packer import TransactionPacker, records_per_transaction
 from ._transactions import transact
 from .v1 import log_service_pb2 as log
@@ -140,8 +141,13 @@ class Subscription:
                 template = log.TransactRequest(
                     transactional_id=transactional_id, group=self._start.group, membership=self._reading.membership
                 )
-                seconds = self._transform(records, function, TransactionPacker(template))
+                with TransactionSends(self._connection) as sends:
+                    seconds = self._transform(records, function, TransactionPacker(template), sends)
                 count = min(records_per_transaction(count, len(records), seconds), max_records)
+
+    def trace(self, record: Record) -> contextlib.AbstractContextManager[None]:
+        """For a `with` around your work on a record, which then continues its trace. Does nothing without OpenTelemetry."""
+        return processing(self._connection, record, self._start.group)
 
     def commit(self) -> None:
         """Commits now, including the current record, and waits for the broker. Raises LograftError if that fails."""
@@ -413,24 +419,29 @@ class Subscription:
                 self._receive(TICK)
 
     def _transform(
-        self, records: list[Record], function: Callable[[Record], Iterable[Message]], packer: TransactionPacker
+        self,
+        records: list[Record],
+        function: Callable[[Record], Iterable[Message]],
+        packer: TransactionPacker,
+        sends: TransactionSends,
     ) -> float:
         """Writes the results of the records, up to a stop or a failed transaction. Returns the function's seconds."""
         seconds = 0.0
         for record in records:
             began = time.monotonic()
             self._show_progress(began)
-            full = packer.add(record, function(record))
+            with self.trace(record):
+                full = packer.add(record, sends.start(function(record)))
             seconds += time.monotonic() - began
-            if full and not self._transact(full):
+            if full and not self._transact(full, sends):
                 return seconds
             if self._is_stopped:
                 break
         if last := packer.take():
-            self._transact(last)
+            self._transact(last, sends)
         return seconds
 
-    def _transact(self, request: log.TransactRequest) -> bool:
+    def _transact(self, request: log.TransactRequest, sends: TransactionSends) -> bool:
         """Returns False if the transaction failed. The next stream then begins after the last one that was committed."""
         assert self._stream is not None
         try:
@@ -438,6 +449,7 @@ class Subscription:
             # The commit of a start position must not overtake the transaction.
             self._stream.await_commits(self._reading)
             transact(self._stream.link, request)
+            sends.written(len(request.records))
             self._has_missed_topic = False
             return True
         except LograftError as error:

@@ -8,6 +8,7 @@ from ._admin import committed_offset
 from ._connection import PROBE_TIMEOUT, Connection, Link, Retries
 from ._errors import LograftError
 from ._records import Message, Published, to_wire
+from ._tracing import TransactionSends
 from .v1 import log_service_pb2 as log
 
 _TIMEOUT = 90.0
@@ -38,6 +39,12 @@ class Transactions:
         """The last number of each group. A call that has failed may still commit it, so it is never used again."""
 
     def write(self, transactional_id: str, messages: Iterable[Message], group: str | None) -> list[Published]:
+        with TransactionSends(self._connection) as sends:
+            places = self._write(transactional_id, sends.start(messages), group)
+            sends.written(len(places), places)
+            return places
+
+    def _write(self, transactional_id: str, messages: Iterable[Message], group: str | None) -> list[Published]:
         request = log.TransactRequest(transactional_id=transactional_id)
         add_messages(request, messages)
         retries, deadline = Retries(), time.monotonic() + self._timeout

@@ -13,6 +13,7 @@ from ._handling import CALLED_BY, Delivery, Handling, UnusableHandler
 from ._records import from_wire
 from ._stream import QueuedStream
 from ._thread_pool import ThreadPool
+from ._tracing import processing
 from .v1 import log_service_pb2 as log
 
 _TICK = 0.1
@@ -116,7 +117,9 @@ class Worker:
         settle = _untried(delivery)
         try:
             if not self._is_stopped:
-                settle = handling.outcome(Delivery(from_wire(delivery.record), delivery.attempt))
+                record = from_wire(delivery.record)
+                span = processing(self._connection, record, self._start.queue, delivery.attempt)
+                settle = handling.outcome(Delivery(record, delivery.attempt), span)
         except BaseException as error:
             # An error that is no Exception, such as SystemExit, must not leave the record leased.
             if not isinstance(error, UnusableHandler):

@@ -11,6 +11,7 @@ loop, and your handlers run on it.
 
 import asyncio
 import contextlib
+import contextvars
 import functools
 import inspect
 import math
@@ -49,7 +50,8 @@ async def _in_background(work: Callable[[], _T]) -> _T:
         except BaseException as error:
             future.set_exception(error)
 
-    threading.Thread(target=run, name="lograft-call", daemon=True).start()
+    # The context has the caller's current span.
+    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="lograft-call", daemon=True).start()
     return await asyncio.wrap_future(future)
 
 
@@ -380,6 +382,10 @@ class Subscription:
     seek_to_time = _on_own_thread(_subscription.Subscription.seek_to_time)
     pause = _on_own_thread(_subscription.Subscription.pause)
     resume = _on_own_thread(_subscription.Subscription.resume)
+
+    def trace(self, record: Record) -> contextlib.AbstractContextManager[None]:
+        """As :meth:`lograft.Subscription.trace`, for a plain `with`."""
+        return self._blocking.trace(record)
 
     def assignment(self) -> list[Partition]:
         """As :meth:`lograft.Subscription.assignment`."""

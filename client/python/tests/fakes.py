@@ -42,6 +42,7 @@ class ScriptedConnection:
     """Has one script for each link that is opened."""
 
     is_inherited = False
+    tracing = True
 
     def __init__(self, *scripts):
         self.closed = threading.Event()

@@ -15,7 +15,19 @@ class PackageUnitsTest {
 
     @Test
     void python() throws Exception {
-        Shell.Result result = Shell.inRoot().run(WAIT, "client/python/test");
+        assertPythonPasses("client/python/test");
+    }
+
+    /** Debian has no OpenTelemetry for Python. */
+    @Test
+    @Tag("long")
+    @Tag("opentelemetry")
+    void pythonWithOpenTelemetry() throws Exception {
+        assertPythonPasses("client/python/test", "traced");
+    }
+
+    private static void assertPythonPasses(String... command) throws Exception {
+        Shell.Result result = Shell.inRoot().run(WAIT, command);
         MissingProgram.in(result, "the unit tests of the Python package").ifPresent(MissingProgram::skipTest);
 
         assertThat(result.out().strip()).containsPattern("Ran [1-9]\\d* tests").endsWith("OK");
