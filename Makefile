@@ -102,7 +102,7 @@ model:
 it:
 	$(MVN) -DskipTests package -pl cli,client/shaded -am
 	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dtests.first.seed=$(SEED_OR_FRESH) \
-		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg,spark,postgresql$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
+		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,azurite,serializers,pyiceberg,spark,postgresql$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
 	$(MVN) package -pl it-tests/kafka-suite -am -Dtest='*SuiteTest' $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)

@@ -49,6 +49,9 @@
     <!-- The SDK is compiled against Spring Boot 3.0's: later ones add overloads, which an application's may lack. -->
     <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
     <aws.version>2.59.7</aws.version>
+    <azure.blob.version>12.35.0</azure.blob.version>
+    <!-- The AWS SDK's, which also sends the requests to Azure. -->
+    <httpclient.version>5.6.4</httpclient.version>
     <avro.version>1.12.2</avro.version>
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
     <jackson.version>2.22.4</jackson.version>
@@ -173,6 +176,7 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson.annotations.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId><version>${jackson.version}</version></dependency>
       <!-- Schemas and documents are JSON, never YAML. Formats such as date-time are not asserted. -->
       <dependency>
         <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version>
@@ -196,6 +200,11 @@
         <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws.version}</version></dependency>
+      <!-- Its HTTP client would bring another version of Netty. -->
+      <dependency>
+        <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>${azure.blob.version}</version>
+        <exclusions><exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId><version>${progressbar.version}</version></dependency>

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants
 
 # The JUnit tags of the tests with large outside programs. The gate neither installs nor runs them.
-readonly outside_programs=seaweedfs,pyiceberg,spark,postgresql,serializers
+readonly outside_programs=seaweedfs,azurite,pyiceberg,spark,postgresql,serializers
 
 # wants_all_of PART: true if the part runs with its outside programs.
 wants_all_of() { [[ $size == all ]] && wants "$1"; }
@@ -13,6 +13,7 @@ prepare_machine() {
   if wants packaging; then install_kubernetes; fi
   if wants_all_of storage; then
     install_seaweedfs
+    install_azurite
     install_pyiceberg
     install_spark
     install_debezium
@@ -149,6 +150,20 @@ install_seaweedfs() {
   fi
 }
 
+# Microsoft's emulator of Azure Blob Storage. Its 450 packages take a minute to install, which the gate cannot spare.
+install_azurite() {
+  if has_azurite && cmp -s {it-tests/src/test,target}/azurite/package-lock.json; then return 0; fi
+  echo "Installing Azurite …"
+  mkdir -p target/azurite
+  cp it-tests/src/test/azurite/package*.json target/azurite
+  (cd target/azurite && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error > /dev/null)
+}
+
+# npm writes this file last. Azurite asks for Node 22, and runs on 20.
+has_azurite() {
+  [[ -f target/azurite/node_modules/.package-lock.json ]] && (($(node -p 'parseInt(process.versions.node).toString()') >= 20))
+}
+
 # A reader of Iceberg tables that shares no code with their writer.
 install_pyiceberg() {
   if ! has_pyiceberg && type -P micromamba > /dev/null; then
@@ -240,6 +255,7 @@ tags_to_leave_out() {
   { has_kdc && type -P kinit > /dev/null; } || leave_out kerberos "the tests of Kerberos. They need Debian's packages krb5-kdc and krb5-user."
   has_locales || leave_out locales "the tests in other locales. They need Debian's packages locales and libc-l10n."
   type -P weed > /dev/null || leave_out seaweedfs 'the tests against SeaweedFS. They need its program weed, or micromamba.'
+  has_azurite || leave_out azurite 'the tests against Azurite. They need Node 20 or later.'
   has_pyiceberg || leave_out pyiceberg 'the tests in which pyiceberg reads tables. They need micromamba.'
   has_postgresql || leave_out postgresql "the test of Debezium's changes in a table. It needs Debian's package postgresql."
   has_serializers || leave_out serializers 'the tests of the schema registry with unchanged serializers. They need micromamba.'

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>lograft-broker-remote-storage</artifactId>
   <name>Lograft broker: remote storage</name>
-  <description>Tiers, backups and restores, in a directory or in S3.</description>
+  <description>Tiers, backups and restores, in a directory, in S3 or in Azure.</description>
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId></dependency>
@@ -17,6 +17,8 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></dependency>
+    <dependency><groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId></dependency>
+    <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>${httpclient.version}</version></dependency>
   </dependencies>
 
   <profiles>

@@ -1,7 +1,7 @@
 package io.lograft.table;
 
-import io.lograft.broker.remote.store.S3ConnectionSettings;
-import io.lograft.broker.remote.store.S3SettingNames;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
@@ -12,11 +12,11 @@ import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicListing;
+import io.lograft.table.lake.CloudTableFileStore;
 import io.lograft.table.lake.IcebergRestCatalogClient;
 import io.lograft.table.lake.IcebergTableCatalog;
 import io.lograft.table.lake.LocalTableFileStore;
 import io.lograft.table.lake.PathIcebergCatalog;
-import io.lograft.table.lake.S3TableFileStore;
 import io.lograft.table.lake.TableFileStore;
 import java.io.IOException;
 import java.io.Reader;
@@ -99,14 +99,17 @@ record TableWorkerContext(
         if (url.isPresent() && url.get().startsWith(IcebergTableDestination.FILE)) {
             return new LocalTableFileStore();
         }
-        IcebergExportParameters.Bucket bucket = job.bucket();
-        S3ConnectionSettings access = new S3ConnectionSettings(
-                        bucket.endpoint(), bucket.region(), Optional.of(bucket.credentials()))
-                .withNames(new S3SettingNames("--to", "--s3-"));
-        url.flatMap(access::faultWith).ifPresent(fault -> {
+        CloudTableFileStore store =
+                new CloudTableFileStore(settingsOf(job.s3(), "--s3-"), settingsOf(job.azure(), "--azure-"));
+        url.flatMap(store::faultWith).ifPresent(fault -> {
             throw new CliFailure("INVALID_CONFIG", fault);
         });
-        return new S3TableFileStore(access);
+        return store;
+    }
+
+    private static CloudStoreSettings settingsOf(IcebergExportParameters.StoreAccess access, String optionPrefix) {
+        return new CloudStoreSettings(access.endpoint(), access.region(), Optional.of(access.credentials()))
+                .withNames(new CloudStoreSettingNames("--to", optionPrefix));
     }
 
     private static Map<String, String> catalogConfig(Path file) throws IOException {

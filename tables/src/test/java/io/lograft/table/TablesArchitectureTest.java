@@ -53,10 +53,15 @@ final class TablesArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.lograft.table");
 
-    /** Both would search for credentials, in the end at a cloud's metadata address. */
+    /** They would search for credentials, in the end at a cloud's metadata address. */
     @ArchTest
     static final ArchRule FILES_GO_THROUGH_OUR_OWN_STORES = noClasses()
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("software.amazon..", "org.apache.iceberg.aws..", "org.apache.hadoop..");
+            .resideInAnyPackage(
+                    "software.amazon..",
+                    "com.azure..",
+                    "org.apache.iceberg.aws..",
+                    "org.apache.iceberg.azure..",
+                    "org.apache.hadoop..");
 }

@@ -135,6 +135,37 @@ final class BrokerArchitectureTest {
     static final ArchRule THE_AWS_SDK_STAYS_IN_ITS_STORE = onlyIn("software.amazon.awssdk..", "remote.s3");
 
     @ArchTest
+    static final ArchRule AZURES_LIBRARY_STAYS_IN_ITS_STORE = onlyIn("com.azure..", "remote.azure");
+
+    @ArchTest
+    static final ArchRule REACTOR_STAYS_WITH_AZURES_LIBRARY = onlyIn("reactor..", "remote.azure");
+
+    /** A broker with one kind of store loads no class of the other. */
+    @ArchTest
+    static final ArchRule THE_CLOUDS_KNOW_NOTHING_OF_EACH_OTHER =
+            slices().matching(ROOT + "remote.(s3|azure)").should().notDependOnEachOther();
+
+    @ArchTest
+    static final ArchRule WHAT_THE_CLOUDS_SHARE_USES_NO_LIBRARY = classes()
+            .that()
+            .resideInAPackage(ROOT + "remote.cloud")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("java..", "javax.net.ssl", "io.lograft.model", ROOT + "remote.(cloud|store)");
+
+    /** The library's own pipeline retries and reports its version, and its credentials search for a source. */
+    @ArchTest
+    static final ArchRule AZURE_IS_CALLED_ONLY_THROUGH_OUR_PIPELINE = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("com.azure.identity..")
+            .orShould()
+            .callConstructorWhere(DescribedPredicate.describe(
+                    "builds a client of Azure's library outside of AzureContainerCaller",
+                    call -> call.getTargetOwner().getName().matches("com\\.azure\\..*Builder")
+                            && !call.getOriginOwner().getSimpleName().equals("AzureContainerCaller")));
+
+    @ArchTest
     static final ArchRule KAFKAS_CLASSES_STAY_IN_THEIR_FRONT = onlyIn("org.apache.kafka..", "kafka..");
 
     @ArchTest
@@ -146,7 +177,7 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule ONLY_THE_STORES_AND_THE_WIRING_TOUCH_FILES =
-            onlyIn("java.nio.file..", "log.io remote.store remote.s3 app..");
+            onlyIn("java.nio.file..", "log.io remote.store remote.cloud remote.s3 remote.azure app..");
 
     /** The SDK's searches end at the cloud's metadata address. A client that {@code create()} returns uses them. */
     @ArchTest
@@ -257,6 +288,9 @@ final class BrokerArchitectureTest {
             .and()
             .areDeclaredInClassesThat()
             .areNotAssignableTo(Throwable.class)
+            .and()
+            .areDeclaredInClassesThat()
+            .areNotAssignableTo("com.azure.core.http.HttpResponse")
             .and()
             .areDeclaredInClassesThat()
             .areNotAssignableTo("ch.qos.logback.core.rolling.RollingPolicy")

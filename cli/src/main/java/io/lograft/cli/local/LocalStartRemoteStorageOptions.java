@@ -1,7 +1,7 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.remote.store.S3ConnectionSettings;
-import io.lograft.broker.remote.store.S3SettingNames;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.nio.file.Path;
@@ -18,14 +18,14 @@ final class LocalStartRemoteStorageOptions {
     @Option(
             names = "--remote-storage",
             paramLabel = "DIR|URL",
-            description = "Use this directory, or s3://BUCKET/PREFIX, as remote storage from now on. A directory is"
-                    + " created if needed.")
+            description = "Use this directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX as remote storage"
+                    + " from now on. A directory is created if needed.")
     private String place;
 
     @Option(
             names = "--remote-storage-endpoint",
             paramLabel = "URL",
-            description = "The address of a store other than Amazon S3.")
+            description = "The address of a store other than Amazon S3 or Azure's public cloud.")
     private String endpoint;
 
     @Option(names = "--remote-storage-region", paramLabel = "REGION", description = "The bucket's region.")
@@ -35,26 +35,28 @@ final class LocalStartRemoteStorageOptions {
             names = "--remote-storage-credentials",
             paramLabel = "SOURCE",
             description =
-                    "Where the bucket's keys come from: file:PATH, environment, web-identity, container or instance.")
+                    "Where the store's keys come from: file:PATH, environment, web-identity, container or instance.")
     private String credentials;
 
     /** Returns the validated broker settings, with absolute paths. Empty if no option was given. */
     Map<String, String> settings() {
-        S3ConnectionSettings access = new S3ConnectionSettings(
+        CloudStoreSettings access = new CloudStoreSettings(
                 Optional.ofNullable(endpoint),
                 Optional.ofNullable(region),
                 Optional.ofNullable(credentials)
                         .map(source ->
                                 source.startsWith(FILE) ? FILE + absolute(source.substring(FILE.length())) : source));
-        if (!access.equals(S3ConnectionSettings.NONE)
-                && (place == null || !place.startsWith(S3ConnectionSettings.SCHEME))) {
+        if (!access.equals(CloudStoreSettings.NONE) && (place == null || !CloudStoreSettings.isCloudUrl(place))) {
             throw new CliFailure(
-                    "INVALID_CONFIG", "an endpoint, a region or credentials need --remote-storage s3://BUCKET/PREFIX");
+                    "INVALID_CONFIG",
+                    "an endpoint, a region or credentials need --remote-storage s3://BUCKET/PREFIX or"
+                            + " azure://ACCOUNT/CONTAINER/PREFIX");
         }
         Map<String, String> settings = new LinkedHashMap<>();
         if (place != null) {
             String url = place.contains("://") ? place : DIRECTORY + absolute(place);
-            Optional<String> fault = access.withNames(new S3SettingNames("--remote-storage", "--remote-storage-"))
+            Optional<String> fault = access.withNames(
+                            new CloudStoreSettingNames("--remote-storage", "--remote-storage-"))
                     .faultWith(url);
             if (fault.isPresent()) {
                 throw new CliFailure("INVALID_CONFIG", fault.get());

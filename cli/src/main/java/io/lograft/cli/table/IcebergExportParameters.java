@@ -27,7 +27,8 @@ public record IcebergExportParameters(
         Optional<List<TablePartitionField>> partitioning,
         Map<String, String> tableProperties,
         Optional<Path> catalogConfig,
-        Bucket bucket,
+        StoreAccess s3,
+        StoreAccess azure,
         String group,
         CliSchemaRegistryLocator registry,
         Optional<TopicNameTemplate> subject,
@@ -75,8 +76,8 @@ public record IcebergExportParameters(
         }
     }
 
-    /** How buckets are reached. */
-    public record Bucket(Optional<String> endpoint, Optional<String> region, String credentials) {}
+    /** How the buckets of S3, or the containers of Azure, are reached. */
+    public record StoreAccess(Optional<String> endpoint, Optional<String> region, String credentials) {}
 
     /** Where a table continues in another cluster or topic than the one that it was written from. */
     public enum Adoption {

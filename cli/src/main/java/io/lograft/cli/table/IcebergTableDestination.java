@@ -5,16 +5,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The storage location and catalog to which {@code table run} writes Iceberg tables.
  *
- * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIR}, without a trailing slash; empty if the catalog chooses
+ * @param url {@code s3://BUCKET/PREFIX}, {@code abfss://CONTAINER@HOST/PREFIX} or {@code file:///DIR}, without a
+ *     trailing slash; empty if the catalog chooses
  * @param catalog the URL of a REST catalog
  */
 public record IcebergTableDestination(Optional<String> url, Optional<String> catalog, String namespace) {
     public static final String FILE = "file://";
     static final String GROUP_PREFIX = "lograft-table-";
+
+    private static final String ABFSS = "abfss://";
+    private static final Pattern AZURE = Pattern.compile("azure://([^/]+)/([^/]+)(.*)");
 
     /** Creates a destination from option values, which may be null. */
     static IcebergTableDestination of(String to, String catalog, String namespace) {
@@ -28,11 +34,18 @@ public record IcebergTableDestination(Optional<String> url, Optional<String> cat
     }
 
     private static String urlOf(String to) {
-        if (to.matches("s3://[^/]+(/.*)?")) {
+        // Spark, Trino and the other readers know a container only by this spelling.
+        Matcher azure = AZURE.matcher(to);
+        if (azure.matches()) {
+            return urlOf(ABFSS + azure.group(2) + "@" + azure.group(1) + ".dfs.core.windows.net" + azure.group(3));
+        }
+        if (to.matches("s3://[^/]+(/.*)?|abfss://[^/?]+(/[^?]*)?")) {
             return withoutLastSlash(to).replaceAll("(?<!:)/{2,}", "/");
         }
         if (to.isEmpty() || (to.contains("://") && !to.startsWith(FILE + "/"))) {
-            throw new CliFailure(CliFailure.USAGE, "--to must be a directory, file:///DIR or s3://BUCKET/PREFIX");
+            throw new CliFailure(
+                    CliFailure.USAGE,
+                    "--to must be a directory, file:///DIR, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX");
         }
         return withoutLastSlash(FILE
                 + Path.of(to.replaceFirst("^file:(//)?", "")).toAbsolutePath().normalize());
@@ -40,6 +53,11 @@ public record IcebergTableDestination(Optional<String> url, Optional<String> cat
 
     private static String withoutLastSlash(String url) {
         return url.replaceFirst("(?<=[^/:])/+$", "");
+    }
+
+    /** Returns true if the tables are in Azure, and false if they are elsewhere or the catalog chooses. */
+    boolean isInAzure() {
+        return url.filter(place -> place.startsWith(ABFSS)).isPresent();
     }
 
     /** Returns the default consumer group, which is the same for all workers with this destination. */

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,7 +34,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  lograft table run --topic orders --to lake --until-end",
-            "  lograft table run --topic orders --to s3://lake/shop --s3-region eu-west-1"
+            "  lograft table run --topic orders --to s3://lake/shop --s3-region eu-west-1",
+            "  lograft table run --topic orders --to azure://acme/lake/shop --azure-credentials web-identity"
         })
 final class IcebergTableRunCommand implements Callable<Integer> {
     @Spec
@@ -78,8 +78,9 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "DIR|URL",
-            description = "A directory, or s3://BUCKET/PREFIX. The table T is at URL/T. Leave it out to let a"
-                    + " catalog choose.")
+            description =
+                    "A directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX. The table T is at URL/T."
+                            + " Leave it out to let a catalog choose.")
     private String to;
 
     @Option(names = "--catalog", paramLabel = "URL", description = "An Iceberg REST catalog. Default: none.")
@@ -145,21 +146,8 @@ final class IcebergTableRunCommand implements Callable<Integer> {
             description = "The workers' consumer group. Default: lograft-table- and a hash of the destination.")
     private String group;
 
-    @Option(
-            names = "--s3-endpoint",
-            paramLabel = "URL",
-            description = "The address of a store other than Amazon S3. Default: $AWS_ENDPOINT_URL.")
-    private String endpoint;
-
-    @Option(names = "--s3-region", paramLabel = "REGION", description = "The bucket's region. Default: $AWS_REGION.")
-    private String region;
-
-    @Option(
-            names = "--s3-credentials",
-            paramLabel = "SOURCE",
-            description = "The only source of keys: environment, file:PATH, web-identity, container or instance."
-                    + " Default: environment.")
-    private String credentials = "environment";
+    @Mixin
+    private IcebergStoreOptions stores;
 
     @Option(
             names = "--schema-registry",
@@ -185,7 +173,9 @@ final class IcebergTableRunCommand implements Callable<Integer> {
 
     private IcebergExportParameters job(Map<String, String> environment) {
         require(!topics.isEmpty() || topicPattern != null, "--topic or --topic-pattern is missing");
-        require(to != null || catalog != null, "--to is missing; name a directory or s3://BUCKET/PREFIX");
+        require(
+                to != null || catalog != null,
+                "--to is missing; name a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX");
         require(
                 catalog != null || (namespace == null && catalogConfig == null),
                 "--namespace and --catalog-config need --catalog");
@@ -204,6 +194,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
         subjectName.ifPresent(template -> template.requireGroupsIn(pattern));
         IcebergTableDestination destination =
                 IcebergTableDestination.of(to, catalog, Objects.requireNonNullElse(namespace, "lograft"));
+        stores.requireFitting(destination);
         return new IcebergExportParameters(
                 topics.stream().distinct().toList(),
                 pattern,
@@ -212,10 +203,8 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 Optional.ofNullable(partitioning).map(TablePartitionField::parseAll),
                 Map.copyOf(tableProperties),
                 Optional.ofNullable(catalogConfig),
-                new IcebergExportParameters.Bucket(
-                        first(endpoint, environment.get("AWS_ENDPOINT_URL_S3"), environment.get("AWS_ENDPOINT_URL")),
-                        first(region, environment.get("AWS_REGION"), environment.get("AWS_DEFAULT_REGION")),
-                        credentials),
+                stores.s3(environment),
+                stores.azure(),
                 Objects.requireNonNullElseGet(group, () -> destination.defaultGroup(tableName)),
                 new CliSchemaRegistryLocator(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
                 subjectName,
@@ -226,12 +215,6 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 acceptsGaps,
                 isUntilEnd,
                 startTimeout.orElse(isUntilEnd ? StartTimeoutOption.OF_JOB : StartTimeoutOption.UNLIMITED));
-    }
-
-    private static Optional<String> first(String... values) {
-        return Stream.of(values)
-                .filter(value -> value != null && !value.isBlank())
-                .findFirst();
     }
 
     private void require(boolean holds, String otherwise) {

@@ -60,6 +60,17 @@ final class LocalStartRemoteStorageOptionsTest {
                 .hasMessageEndingWith("has its remote storage at s3://history");
     }
 
+    @Test
+    void aContainerInAzureNeedsNoRegion() throws IOException {
+        cluster()
+                .useRemoteStorage(
+                        settings("--remote-storage azure://acme/history --remote-storage-credentials environment"));
+
+        assertThat(brokerConfig())
+                .containsEntry("remote.storage.url", "azure://acme/history")
+                .containsEntry("remote.storage.credentials", "environment");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --remote-storage s3://history                      | needs --remote-storage-credentials

@@ -7,8 +7,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.lograft.broker.remote.s3.S3Store;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.Pem;
@@ -90,7 +90,7 @@ final class S3OverHttpsTest {
         Path keys = Files.writeString(root.resolve("keys"), "ID:SECRET");
         return S3Store.open(
                 "s3://history",
-                new S3ConnectionSettings(
+                new CloudStoreSettings(
                         Optional.of("https://127.0.0.1:" + server.getAddress().getPort()),
                         Optional.empty(),
                         Optional.of("file:" + keys)));

@@ -1,8 +1,8 @@
 package io.lograft.it.remote;
 
 import io.lograft.broker.app.remote.ObjectStoreFactory;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.hosts.Commands;
 import io.lograft.testing.FreePorts;
@@ -86,8 +86,8 @@ public final class S3Server implements AfterEachCallback {
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
     }
 
-    public S3ConnectionSettings access() {
-        return new S3ConnectionSettings(
+    public CloudStoreSettings access() {
+        return new CloudStoreSettings(
                 Optional.of("http://" + host + ":" + port),
                 Optional.empty(),
                 Optional.of("file:" + home.resolve("credentials")));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.remote.ObjectStoreFactory;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreContract;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,8 +93,8 @@ abstract class S3ServerContract extends ObjectStoreContract {
     @Test
     void namesAWrongKeyAndTakesTheRightOneFromTheSameFile(@TempDir Path directory) throws Exception {
         Path keys = directory.resolve("keys");
-        S3ConnectionSettings access =
-                new S3ConnectionSettings(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
+        CloudStoreSettings access =
+                new CloudStoreSettings(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
         List<ByteBuffer> large = List.of(ByteBuffer.allocate(8 << 20));
         try (ObjectStore changing = ObjectStoreFactory.open(S3Server.URL + "/keys", access)) {
             Files.writeString(keys, "unknown:hunter22");

@@ -21,8 +21,11 @@ public final class RemoteStorageSettingTable {
     public static final Setting<String> REMOTE_URL = ROWS.broker(
                     "remote.storage.url",
                     matching(
-                            "file:///.+|s3://[A-Za-z0-9][\\w.-]*(/(?!(.*/)?\\.\\.?(/|$))[^?#\\p{Cntrl}]*)?",
-                            "s3://BUCKET/PREFIX or file:///DIR"))
+                            "file:///.+|s3://[A-Za-z0-9][\\w.-]*(/(?!(.*/)?\\.\\.?(/|$))[^?#\\p{Cntrl}]*)?"
+                                    // Azure drops a dot at the end of a folder, and reads a backslash as a slash.
+                                    + "|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61}[a-z0-9]"
+                                    + "(/(?!.*\\.(/|$))[^?#\\\\\\p{Cntrl}]*)?",
+                            "s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or file:///DIR"))
             .described("Where topics with remote.storage.enable=true keep their records. Give all brokers the same"
                     + " value. A directory must be one that all brokers share.");
 
@@ -31,14 +34,14 @@ public final class RemoteStorageSettingTable {
                     matching(
                             "https?://(([A-Za-z0-9-]+\\.)*[A-Za-z0-9-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w./-]*)?",
                             "https://HOST[:PORT] or http://HOST[:PORT], with no underscore in HOST"))
-            .described("The address of a store other than Amazon S3.");
+            .described("The address of a store other than Amazon S3 or Azure's public cloud.");
 
     public static final Setting<String> REMOTE_PROXY = ROWS.broker(
                     "remote.storage.proxy",
                     matching(
                             "http://(([A-Za-z0-9-]+\\.)*[A-Za-z0-9-]+|\\[[0-9A-Fa-f:.]+]):\\d{1,5}",
                             "http://HOST:PORT"))
-            .described("The HTTP proxy for requests to the store and to STS. HTTPS_PROXY is not read.");
+            .described("The HTTP proxy for requests to the store, STS and Entra ID. HTTPS_PROXY is not read.");
     public static final Setting<String> REMOTE_ADDRESSING = ROWS.broker(
                     "remote.storage.addressing", matching("path|virtual", "path or virtual"))
             .described(
@@ -55,8 +58,8 @@ public final class RemoteStorageSettingTable {
                     matching(
                             "file:\\P{Cntrl}+|environment|web-identity|container|instance",
                             "file:PATH, environment, web-identity, container or instance"))
-            .described("Where the keys for an s3:// URL come from. No other source is tried. Changes to a file take"
-                    + " effect at once.");
+            .described("Where the keys for an s3:// or azure:// URL come from. No other source is tried. Changes to a"
+                    + " file take effect at once.");
 
     public static final Setting<Long> REMOTE_CACHE_BYTES = ROWS.broker("remote.storage.cache.bytes", longsFrom(1 << 20))
             .described(

@@ -221,7 +221,8 @@ final class IcebergPathTableOperations implements TableOperations {
     }
 
     private static String normalized(String url) {
-        return LocationUtil.stripTrailingSlash(url)
+        return LocationUtil.stripTrailingSlash(
+                        AbfsUrl.parse(url).map(AbfsUrl::toString).orElse(url))
                 .replaceFirst("^file:(//)?", "")
                 .replaceFirst("^s3[an]:", "s3:");
     }

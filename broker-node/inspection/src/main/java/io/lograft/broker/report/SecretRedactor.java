@@ -21,7 +21,7 @@ public final class SecretRedactor {
 
     /** Matches the suffixes of secret settings' names. */
     private static final String NAME =
-            "(?:password|passphrase|secret|token|credentials?|user\\.info|jaas\\.config|(?:secret|access|api|private)[._-]?key(?:[._-]?id)?)";
+            "(?:password|passphrase|secret|token|credentials?|user\\.info|jaas\\.config|(?:secret|access|api|private|account|storage)[._-]?key(?:[._-]?id)?|SharedAccessSignature|identity[_-]header)";
 
     private static final Pattern SECRET_SETTING = Pattern.compile("(?i)" + NAME + "$");
 
@@ -42,6 +42,8 @@ public final class SecretRedactor {
                     "(?i)(" + NAME + "=)(?!(?<=storage[._]credentials=)" + SOURCE + ")[^\\s\"'\\\\,;]+",
                     "(?i)(aws_(?:secret_access_key|access_key_id|session_token) += *)\\S+",
                     "(?i)((?:x-amz-security-token|x-aws-ec2-metadata-token)\"?: ?\\[?)[\\w+/.=~-]+",
+                    "(?i)(\\bsig=)[\\w%+/=]{16,}",
+                    "(?i)(\\bSharedKey \\w{1,24}:|x-identity-header\"?: ?\\[?)[\\w+/=-]+",
                     "(?i)(\\bSignature=)\\p{XDigit}{16,}",
                     "(<(?:\\w{0,20}AccessKey(?:Id)?|SessionToken|Token-\\d)>)[^<]+",
                     "(\\b(?:Bearer|Basic) )[\\w+/.=~-]{8,}",

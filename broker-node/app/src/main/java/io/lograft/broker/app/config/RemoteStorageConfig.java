@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record RemoteStorageConfig(
         Optional<String> url,
-        S3ConnectionSettings s3,
+        CloudStoreSettings cloud,
         long uploadBytesPerSecond,
         int uploadsMax,
         long downloadBytesPerSecond,
@@ -29,19 +29,19 @@ public record RemoteStorageConfig(
 
     static RemoteStorageConfig read(BrokerConfigValues values) throws ConfigException {
         Optional<String> url = values.optional(RemoteStorageSettingTable.REMOTE_URL);
-        S3ConnectionSettings s3 = new S3ConnectionSettings(
+        CloudStoreSettings cloud = new CloudStoreSettings(
                 values.optional(RemoteStorageSettingTable.REMOTE_ENDPOINT),
                 values.optional(RemoteStorageSettingTable.REMOTE_REGION),
                 values.optional(RemoteStorageSettingTable.REMOTE_CREDENTIALS),
                 values.optional(RemoteStorageSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")),
                 values.optional(RemoteStorageSettingTable.REMOTE_PROXY));
-        Optional<String> fault = url.flatMap(s3::faultWith);
+        Optional<String> fault = url.flatMap(cloud::faultWith);
         if (fault.isPresent()) {
             throw new ConfigException(fault.get());
         }
         return new RemoteStorageConfig(
                 url,
-                s3,
+                cloud,
                 values.optional(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(RemoteStorageSettingTable.REMOTE_UPLOAD_CONCURRENCY),
                 values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),

@@ -52,8 +52,8 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler"));
 
     /** Libraries that are too verbose for operators. Those for S3 would print tokens and records. */
-    private static final List<String> QUIET =
-            List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb", "org.apache.hc", "software.amazon");
+    private static final List<String> QUIET = List.of(
+            "org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb", "org.apache.hc", "software.amazon", "reactor");
 
     /**
      * These loggers warn at each start, absent voter and change of controller; the broker's own lines report those
@@ -104,6 +104,8 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
         QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
         SILENT.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
         HARDWARE_ADDRESS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+        // Azure's library logs the failures that it throws, and the store reports them without secrets.
+        context.getLogger("com.azure").setLevel(Level.OFF);
         // A mirror reports failures of its source itself: once, and without the secrets in its file.
         if (isBroker || Boolean.getBoolean(KAFKA_TOOL_PROPERTY)) {
             context.getLogger("org.apache.kafka").setLevel(Level.OFF);

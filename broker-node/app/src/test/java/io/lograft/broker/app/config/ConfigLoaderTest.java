@@ -268,7 +268,7 @@ class ConfigLoaderTest {
                                 "remote.storage.credentials=environment",
                                 "remote.storage.region=eu-west-1")
                         .remote()
-                        .s3()
+                        .cloud()
                         .region())
                 .contains("eu-west-1");
     }
@@ -295,9 +295,9 @@ class ConfigLoaderTest {
 
     @Test
     void theBucketIsNamedInTheHostOnlyOnRequest() throws Exception {
-        assertThat(load("remote.storage.addressing=virtual").remote().s3().isVirtualHosted())
+        assertThat(load("remote.storage.addressing=virtual").remote().cloud().isVirtualHosted())
                 .isTrue();
-        assertThat(load("remote.storage.region=r").remote().s3().isVirtualHosted())
+        assertThat(load("remote.storage.region=r").remote().cloud().isVirtualHosted())
                 .isFalse();
     }
 

@@ -3,8 +3,8 @@ package io.lograft.broker.app.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.DirectoryObjectStore;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import java.net.URL;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 final class ObjectStoreFactoryTest {
     @Test
-    void aDirectoryNeedsNoClassOfTheAwsSdk() throws Exception {
+    void aDirectoryNeedsNoClassOfACloudsLibrary() throws Exception {
         URL[] own = Stream.of(
                         ObjectStoreFactory.class,
                         DirectoryObjectStore.class,
@@ -28,7 +28,7 @@ final class ObjectStoreFactoryTest {
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader withoutLibraries = new URLClassLoader(own, ClassLoader.getPlatformClassLoader())) {
-            Class<?> access = withoutLibraries.loadClass(S3ConnectionSettings.class.getName());
+            Class<?> access = withoutLibraries.loadClass(CloudStoreSettings.class.getName());
 
             Object store = withoutLibraries
                     .loadClass(ObjectStoreFactory.class.getName())
@@ -41,14 +41,14 @@ final class ObjectStoreFactoryTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            gs://history           | http://localhost | remote.storage.url must be s3://BUCKET/PREFIX or file:///DIR
+            gs://history           | http://localhost | remote.storage.url must be s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or file:///DIR
             s3://id:hunter22@store | http://localhost | remote.storage.url must be
             s3://history           | localhost:9000   | remote.storage.endpoint must be https://HOST
             s3://history           | http://-         | remote.storage.endpoint has no valid host
             """)
     void eachCallSaysWhatIsWrongWithTheAddress(String url, String endpoint, String reason) {
-        S3ConnectionSettings access =
-                new S3ConnectionSettings(Optional.of(endpoint), Optional.empty(), Optional.of("environment"));
+        CloudStoreSettings access =
+                new CloudStoreSettings(Optional.of(endpoint), Optional.empty(), Optional.of("environment"));
 
         assertThatThrownBy(() -> ObjectStoreFactory.open(url, access).get("a"))
                 .hasMessageStartingWith(reason)

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.s3;
 
+import io.lograft.broker.remote.cloud.CloudCallLimits;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,26 +28,18 @@ final class AwsClients {
     /** Stands in for the files in {@code ~/.aws}. */
     static final ProfileFile NO_PROFILES = ProfileFile.aggregator().build();
 
-    /** How long a call may take, apart from the time for its bytes. */
-    static final Duration CALL_MAX = Duration.ofSeconds(30);
-
     private static final String NO_FILE = "/dev/null";
-
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
 
     /** Amazon closes a connection after some 20 idle seconds. A call on a closed one would fail. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(5);
-
-    /** More than the broker has threads that call the store. */
-    private static final int CONNECTIONS_MAX = 64;
 
     private AwsClients() {}
 
     static SdkHttpClient http(Optional<String> proxy) {
         return Apache5HttpClient.builder()
-                .maxConnections(CONNECTIONS_MAX)
-                .connectionTimeout(CONNECT_MAX)
-                .socketTimeout(CALL_MAX)
+                .maxConnections(CloudCallLimits.CONNECTIONS_MAX)
+                .connectionTimeout(CloudCallLimits.CONNECT_MAX)
+                .socketTimeout(CloudCallLimits.CALL_MAX)
                 .connectionMaxIdleTime(IDLE_MAX)
                 .proxyConfiguration(ProxyConfiguration.builder()
                         .endpoint(proxy.map(URI::create).orElse(null))
@@ -96,7 +89,7 @@ final class AwsClients {
                 .fipsEnabled(false)
                 .credentialsProvider(AnonymousCredentialsProvider.create())
                 .overrideConfiguration(client -> client.defaultProfileFile(NO_PROFILES)
-                        .apiCallTimeout(CALL_MAX)
+                        .apiCallTimeout(CloudCallLimits.CALL_MAX)
                         .retryStrategy(AwsRetryStrategy.doNotRetry()));
     }
 }

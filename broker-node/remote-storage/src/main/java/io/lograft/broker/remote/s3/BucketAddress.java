@@ -1,11 +1,9 @@
 package io.lograft.broker.remote.s3;
 
-import io.lograft.broker.remote.store.S3ConnectionSettings;
-import io.lograft.broker.remote.store.S3SettingNames;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import java.net.URI;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An S3 bucket and key prefix, parsed from a URL, with the endpoint, region and source of credentials for reaching it.
@@ -21,21 +19,16 @@ record BucketAddress(
         String region,
         String credentials,
         boolean isVirtualHosted,
-        S3SettingNames names) {
+        CloudStoreSettingNames names) {
     /** Stores that have no regions expect this one in signatures. */
     private static final String USUAL_REGION = "us-east-1";
 
-    /** The URL and the access must have passed {@link S3ConnectionSettings#faultWith}. */
-    static BucketAddress at(String url, S3ConnectionSettings access) {
-        String[] parts = url.substring(S3ConnectionSettings.SCHEME.length()).split("/", -1);
-        String prefix = Stream.of(parts)
-                .skip(1)
-                .filter(part -> !part.isEmpty())
-                .map(part -> part + "/")
-                .collect(Collectors.joining());
+    /** The URL and the access must have passed {@link CloudStoreSettings#faultWith}. */
+    static BucketAddress at(String url, CloudStoreSettings access) {
+        String[] parts = (url.substring(CloudStoreSettings.S3_SCHEME.length()) + "/").split("/", 2);
         return new BucketAddress(
                 parts[0],
-                prefix,
+                CloudStoreSettings.keyPrefix(parts[1]),
                 access.endpoint().map(URI::create),
                 access.region().orElse(USUAL_REGION),
                 access.credentials().orElseThrow(),
@@ -45,7 +38,7 @@ record BucketAddress(
 
     @Override
     public String toString() {
-        return S3ConnectionSettings.SCHEME + name + "/" + prefix
+        return CloudStoreSettings.S3_SCHEME + name + "/" + prefix
                 + endpoint.map(address -> " at " + address).orElse(" in " + region);
     }
 }

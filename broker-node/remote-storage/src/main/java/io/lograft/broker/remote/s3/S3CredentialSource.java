@@ -1,11 +1,11 @@
 package io.lograft.broker.remote.s3;
 
+import io.lograft.broker.remote.cloud.CloudSecretReader;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
@@ -31,7 +31,7 @@ record S3CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable
             case "container" -> closing(ContainerCredentialsProvider.builder().build());
             case "instance" ->
                 closing(InstanceProfileCredentialsProvider.builder()
-                        .endpoint(variable(environment, "AWS_EC2_METADATA_SERVICE_ENDPOINT")
+                        .endpoint(CloudSecretReader.variable(environment, "AWS_EC2_METADATA_SERVICE_ENDPOINT")
                                 .orElse(null))
                         .profileFile(AwsClients.NO_PROFILES)
                         .build());
@@ -49,12 +49,14 @@ record S3CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable
         return S3CredentialsFile.credentials(
                 required(environment, "AWS_ACCESS_KEY_ID"),
                 required(environment, "AWS_SECRET_ACCESS_KEY"),
-                variable(environment, "AWS_SESSION_TOKEN"));
+                CloudSecretReader.variable(environment, "AWS_SESSION_TOKEN"));
     }
 
     private static S3CredentialSource webIdentity(String region, Map<String, String> environment, SdkHttpClient http) {
         StsClient sts = AwsClients.sts(
-                region, variable(environment, "AWS_ENDPOINT_URL_STS").map(URI::create), http);
+                region,
+                CloudSecretReader.variable(environment, "AWS_ENDPOINT_URL_STS").map(URI::create),
+                http);
         var provider = StsAssumeRoleWithWebIdentityCredentialsProvider.builder()
                 .stsClient(sts)
                 .refreshRequest(() -> exchange(environment))
@@ -68,9 +70,9 @@ record S3CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable
         try {
             return AssumeRoleWithWebIdentityRequest.builder()
                     .roleArn(required(environment, "AWS_ROLE_ARN"))
-                    .roleSessionName(
-                            variable(environment, "AWS_ROLE_SESSION_NAME").orElse("lograft"))
-                    .webIdentityToken(S3CredentialsFile.read(token).strip())
+                    .roleSessionName(CloudSecretReader.variable(environment, "AWS_ROLE_SESSION_NAME")
+                            .orElse("lograft"))
+                    .webIdentityToken(CloudSecretReader.read(token).strip())
                     .build();
         } catch (IOException failed) {
             throw S3CredentialsFile.unreadable(token, failed);
@@ -78,12 +80,8 @@ record S3CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable
     }
 
     private static String required(Map<String, String> environment, String name) {
-        return variable(environment, name)
+        return CloudSecretReader.variable(environment, name)
                 .orElseThrow(() -> SdkClientException.create("the variable " + name + " is not set"));
-    }
-
-    private static Optional<String> variable(Map<String, String> environment, String name) {
-        return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
     }
 
     @Override

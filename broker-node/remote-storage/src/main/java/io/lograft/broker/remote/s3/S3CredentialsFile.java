@@ -1,12 +1,8 @@
 package io.lograft.broker.remote.s3;
 
-import io.lograft.model.SettingsText;
+import io.lograft.broker.remote.cloud.CloudSecretReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,14 +20,13 @@ import software.amazon.awssdk.core.exception.SdkClientException;
  * content.
  */
 record S3CredentialsFile(Path path) implements AwsCredentialsProvider {
-    private static final int BYTES_MAX = 64 << 10;
     private static final Pattern FITS_A_HEADER = Pattern.compile("[!-~]*");
 
     @Override
     public AwsCredentials resolveCredentials() {
         Map<S3CredentialsParser.Part, String> parts;
         try {
-            parts = Files.isDirectory(path) ? fromDirectory() : S3CredentialsParser.parse(read(path));
+            parts = Files.isDirectory(path) ? fromDirectory() : S3CredentialsParser.parse(CloudSecretReader.read(path));
         } catch (IOException failed) {
             throw unreadable(path, failed);
         }
@@ -46,22 +41,10 @@ record S3CredentialsFile(Path path) implements AwsCredentialsProvider {
 
     private Map<S3CredentialsParser.Part, String> fromDirectory() throws IOException {
         Map<S3CredentialsParser.Part, String> parts = new HashMap<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
-            for (Path file : files) {
-                // Notepad adds this ending.
-                String name = file.getFileName().toString().replaceFirst("\\.txt$", "");
-                if (S3CredentialsParser.Part.named(name).isPresent()) {
-                    S3CredentialsParser.add(parts, name, read(file));
-                }
-            }
-        }
+        CloudSecretReader.readDirectory(
+                        path, name -> S3CredentialsParser.Part.named(name).isPresent())
+                .forEach(file -> S3CredentialsParser.add(parts, file.getKey(), file.getValue()));
         return parts;
-    }
-
-    static String read(Path file) throws IOException {
-        try (InputStream bytes = Files.newInputStream(file)) {
-            return SettingsText.lenient(bytes.readNBytes(BYTES_MAX));
-        }
     }
 
     static AwsCredentials credentials(String id, String secret, Optional<String> token) {
@@ -74,11 +57,6 @@ record S3CredentialsFile(Path path) implements AwsCredentialsProvider {
     }
 
     static SdkClientException unreadable(Path file, IOException failure) {
-        return SdkClientException.create(
-                switch (failure) {
-                    case NoSuchFileException missing -> missing.getFile() + " does not exist";
-                    case AccessDeniedException denied -> "the broker's user may not read " + denied.getFile();
-                    default -> "cannot read " + file + ": " + failure.getMessage();
-                });
+        return SdkClientException.create(CloudSecretReader.whyUnreadable(file, failure));
     }
 }

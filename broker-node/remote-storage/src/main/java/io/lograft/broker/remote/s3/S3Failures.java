@@ -1,15 +1,9 @@
 package io.lograft.broker.remote.s3;
 
+import io.lograft.broker.remote.cloud.CloudFailureText;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
-import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -20,8 +14,6 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 /** Turns a failed S3 call into a one-line message with the cause and the setting to check. */
 final class S3Failures {
 
-    private static final int QUOTE_LENGTH_MAX = 500;
-    private static final int CAUSES_MAX = 20;
     private static final int SERVER_ERRORS_FROM = 500;
 
     private S3Failures() {}
@@ -35,7 +27,7 @@ final class S3Failures {
         String reason = failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null
                 ? refused(refusal, bucket, permission)
                 : unanswered(failure, bucket);
-        return oneLine(redact(used, reason));
+        return CloudFailureText.oneLine(redact(used, reason));
     }
 
     /** Returns true if the store does not know the access key, or the secret key is wrong. */
@@ -86,7 +78,7 @@ final class S3Failures {
             case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
                 "the store wants the bucket in the host name; set "
                         + bucket.names().of("addressing") + "=virtual";
-            case "RequestTimeTooSkewed" -> "the clocks of this broker and of the store differ too much";
+            case "RequestTimeTooSkewed" -> CloudFailureText.CLOCKS_DIFFER;
             case "AuthorizationHeaderMalformed",
                     "IllegalLocationConstraintException",
                     "InvalidRegion",
@@ -97,54 +89,27 @@ final class S3Failures {
     }
 
     private static String unanswered(RuntimeException failure, BucketAddress bucket) {
-        String advice = "check " + settingOfHost(bucket);
-        if (has(failure, ApiCallTimeoutException.class)) {
-            return "the call took too long, and was given up";
-        } else if (has(failure, SocketTimeoutException.class)) {
-            return "the store did not answer in time";
-        } else if (has(failure, UnknownHostException.class)) {
-            return "the host is unknown; " + advice;
-        } else if (has(failure, ConnectException.class) || has(failure, NoRouteToHostException.class)) {
-            return "cannot connect; start the store, or " + advice;
-        } else if (has(failure, CertificateException.class)) {
-            return "the store's certificate is not trusted: " + innermost(failure)
-                    + "; for a CA of your own, give the broker -Djavax.net.ssl.trustStore=FILE";
-        } else if (has(failure, SSLException.class)) {
-            return "TLS failed: " + innermost(failure) + "; " + advice;
+        if (CloudFailureText.has(failure, ApiCallTimeoutException.class)) {
+            return CloudFailureText.TOO_LONG;
         }
-        return has(failure, XMLStreamException.class) ? notS3(bucket) : innermost(failure);
+        return CloudFailureText.ofConnection(failure, settingOfHost(bucket))
+                .orElseGet(() -> CloudFailureText.has(failure, XMLStreamException.class)
+                        ? notS3(bucket)
+                        : CloudFailureText.innermost(failure));
     }
 
     /** Why a source of credentials has none. */
     static String ofSource(RuntimeException failure, BucketAddress bucket) {
-        String reason = has(failure, IOException.class)
-                ? failure.getMessage() + " (" + innermost(failure) + ")"
+        String reason = CloudFailureText.has(failure, IOException.class)
+                ? failure.getMessage() + " (" + CloudFailureText.innermost(failure) + ")"
                 : failure.getMessage();
-        return oneLine(
+        return CloudFailureText.oneLine(
                 "no credentials from " + bucket.names().of("credentials") + "=" + bucket.credentials() + ": " + reason);
-    }
-
-    private static boolean has(Throwable failure, Class<? extends Throwable> kind) {
-        return causes(failure).anyMatch(kind::isInstance);
-    }
-
-    private static String innermost(Throwable failure) {
-        Throwable cause = causes(failure).toList().getLast();
-        return Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 
     /** Hides the secret key and session token, because a store may quote the request in its response. */
     private static String redact(AwsCredentials used, String text) {
         String rest = text.replace(used.secretAccessKey(), "[hidden]");
         return used instanceof AwsSessionCredentials session ? rest.replace(session.sessionToken(), "[hidden]") : rest;
-    }
-
-    private static String oneLine(String text) {
-        String line = text.replaceAll("[\\s\\p{Cc}]+", " ");
-        return line.length() > QUOTE_LENGTH_MAX ? line.substring(0, QUOTE_LENGTH_MAX) + "…" : line;
     }
 }

@@ -1,13 +1,14 @@
 package io.lograft.broker.remote.s3;
 
-import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.cloud.CloudCallLimits;
+import io.lograft.broker.remote.cloud.CloudFailureText;
+import io.lograft.broker.remote.cloud.CloudObjectChecks;
+import io.lograft.broker.remote.cloud.CloudObjectStore;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -36,17 +37,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /**
  * The object store implementation for an S3 bucket. Each object is written with a single PUT, so no incomplete
  * multipart upload can be left behind.
- *
- * <p>Every call has an overall timeout, which grows with the bytes to transfer. A socket timeout would not be enough:
- * it ends neither an upload that S3 has stopped reading, nor a very slow download.
  */
-public final class S3Store implements ObjectStore {
-    /** A transfer that is slower counts as stalled. */
-    private static final int BYTES_PER_SECOND_MIN = 256 << 10;
-
-    /** The size that the time limit assumes for an object of unknown size. */
-    private static final int WHOLE_OBJECT_BYTES = 16 << 20;
-
+public final class S3Store implements CloudObjectStore {
     private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int NOT_IMPLEMENTED = 501;
@@ -72,10 +64,13 @@ public final class S3Store implements ObjectStore {
     private final S3CredentialSource source;
     private final S3Client s3;
 
-    /** Sends no request. The URL and the access must have passed {@link S3ConnectionSettings#faultWith}. */
-    public static S3Store open(String url, S3ConnectionSettings access) {
+    /** Sends no request. The URL and the access must have passed {@link CloudStoreSettings#faultWith}. */
+    public static S3Store open(String url, CloudStoreSettings access) {
         return new S3Store(
-                BucketAddress.at(url, access), System.getenv(), AwsClients.http(access.proxy()), AwsClients.CALL_MAX);
+                BucketAddress.at(url, access),
+                System.getenv(),
+                AwsClients.http(access.proxy()),
+                CloudCallLimits.CALL_MAX);
     }
 
     S3Store(BucketAddress bucket, Map<String, String> environment, SdkHttpClient http, Duration callMax) {
@@ -91,7 +86,7 @@ public final class S3Store implements ObjectStore {
         put(key, parts, null);
     }
 
-    /** Returns false if the key exists. A store that does not know {@code If-None-Match} may replace the object. */
+    @Override
     public boolean putIfAbsent(String key, List<ByteBuffer> parts) throws ObjectStoreException {
         return put(key, parts, "*");
     }
@@ -101,7 +96,7 @@ public final class S3Store implements ObjectStore {
         long sizeBytes = parts.stream().mapToLong(ByteBuffer::remaining).sum();
         RequestBody body = RequestBody.fromContentProvider(
                 () -> new ByteBufferListInputStream(parts), sizeBytes, "application/octet-stream");
-        String md5 = md5(parts);
+        String md5 = Base64.getEncoder().encodeToString(CloudObjectChecks.md5(parts));
         Optional<PutObjectResponse> stored = call(Action.WRITE, key, sizeBytes, options -> {
             try {
                 return Optional.of(s3.putObject(
@@ -125,23 +120,13 @@ public final class S3Store implements ObjectStore {
         return stored.isPresent();
     }
 
-    private static String md5(List<ByteBuffer> parts) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("MD5");
-            parts.forEach(part -> digest.update(part.duplicate()));
-            return Base64.getEncoder().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
-    }
-
     @Override
     public byte[] get(String key) throws ObjectStoreException {
         String name = name(key);
         return call(
                 Action.READ,
                 key,
-                WHOLE_OBJECT_BYTES,
+                CloudCallLimits.WHOLE_OBJECT_BYTES,
                 options -> s3.getObject(
                         get -> get.bucket(bucket.name()).key(name).overrideConfiguration(options),
                         (response, body) -> body.readAllBytes()));
@@ -167,9 +152,8 @@ public final class S3Store implements ObjectStore {
 
     private static byte[] readRange(GetObjectResponse response, InputStream body, long position, int sizeBytes)
             throws IOException {
-        String range = response.contentRange();
-        if (range == null ? position > 0 : !range.startsWith("bytes " + position + "-")) {
-            throw SdkClientException.create("the store ignored the range of bytes that was asked for");
+        if (!CloudObjectChecks.beginsAt(response.contentRange(), position)) {
+            throw SdkClientException.create(CloudObjectChecks.RANGE_IGNORED);
         }
         if (response.contentLength() == null) {
             return body.readNBytes(sizeBytes);
@@ -207,11 +191,20 @@ public final class S3Store implements ObjectStore {
                 return found;
             }
             if (page.nextContinuationToken() == null || token.equals(page.nextContinuationToken())) {
-                throw unavailable(Action.LIST, subject, "the store does not say where the listing continues");
+                throw unavailable(Action.LIST, subject, CloudFailureText.NO_CONTINUATION);
             }
             token = page.nextContinuationToken();
             request.continuationToken(token).startAfter(null);
         }
+    }
+
+    @Override
+    public NamePage listNames(String folder, String namePrefix, Optional<String> from) throws ObjectStoreException {
+        List<String> names = list(folder, folder + from.orElse(namePrefix)).stream()
+                .map(object -> object.key().substring(folder.length()))
+                .takeWhile(name -> name.startsWith(namePrefix))
+                .toList();
+        return new NamePage(names, names.isEmpty() ? Optional.empty() : Optional.of(names.getLast()));
     }
 
     private static boolean isIn(String folder, S3Object object) {
@@ -293,11 +286,8 @@ public final class S3Store implements ObjectStore {
         }
     }
 
-    /** Keys come from manifests, which may be damaged or forged, and some stores resolve two dots as a path would. */
     private String name(String key) throws ObjectStoreException {
-        if (("/" + key + "/").contains("/../")) {
-            throw ObjectStoreException.damaged(key, "its key leads out of " + bucket);
-        }
+        CloudObjectChecks.requireInside(key, bucket.toString());
         return bucket.prefix() + key;
     }
 
@@ -318,7 +308,7 @@ public final class S3Store implements ObjectStore {
         try {
             return request.apply(AwsRequestOverrideConfiguration.builder()
                     .credentialsProvider(StaticCredentialsProvider.create(credentials))
-                    .apiCallTimeout(callMax.plusSeconds(sizeBytes / BYTES_PER_SECOND_MIN))
+                    .apiCallTimeout(CloudCallLimits.timeout(callMax, sizeBytes))
                     .build());
         } catch (RuntimeException failed) { // On a malformed answer the SDK throws others than its own, too.
             // A missing bucket, or a server that is not S3, has the status 404 as well.

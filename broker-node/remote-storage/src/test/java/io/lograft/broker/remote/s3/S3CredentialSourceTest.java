@@ -3,9 +3,11 @@ package io.lograft.broker.remote.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.remote.cloud.CloudCallLimits;
+import io.lograft.broker.remote.cloud.StubServer;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,13 +55,13 @@ final class S3CredentialSourceTest {
     }
 
     private void open(String source) {
-        S3ConnectionSettings access =
-                new S3ConnectionSettings(Optional.of(s3.address()), Optional.empty(), Optional.of(source));
+        CloudStoreSettings access =
+                new CloudStoreSettings(Optional.of(s3.address()), Optional.empty(), Optional.of(source));
         store = new S3Store(
                 BucketAddress.at("s3://history", access),
                 environment,
                 AwsClients.http(Optional.empty()),
-                AwsClients.CALL_MAX);
+                CloudCallLimits.CALL_MAX);
     }
 
     @AfterEach

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.lograft.broker.remote.cloud.CloudCallLimits;
+import io.lograft.broker.remote.cloud.StubServer;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -51,12 +53,12 @@ final class S3StoreTest {
     private final List<ObjectStore> opened = new ArrayList<>();
 
     private ObjectStore store() {
-        return open(Optional.of(stub.address()), AwsClients.http(Optional.empty()), AwsClients.CALL_MAX);
+        return open(Optional.of(stub.address()), AwsClients.http(Optional.empty()), CloudCallLimits.CALL_MAX);
     }
 
     private ObjectStore open(Optional<String> endpoint, SdkHttpClient http, Duration callMax) {
-        S3ConnectionSettings access =
-                new S3ConnectionSettings(endpoint, Optional.of("eu-west-1"), Optional.of("environment"));
+        CloudStoreSettings access =
+                new CloudStoreSettings(endpoint, Optional.of("eu-west-1"), Optional.of("environment"));
         opened.add(new S3Store(BucketAddress.at("s3://history//logs/", access), KEYS, http, callMax));
         return opened.getLast();
     }
@@ -272,8 +274,8 @@ final class S3StoreTest {
         properties.set("aws.endpointUrl", stub.address());
         Unconnected http = new Unconnected();
 
-        assertThatThrownBy(
-                        () -> open(Optional.empty(), http, AwsClients.CALL_MAX).get("a"))
+        assertThatThrownBy(() ->
+                        open(Optional.empty(), http, CloudCallLimits.CALL_MAX).get("a"))
                 .hasMessageEndingWith("in eu-west-1: the host is unknown; check remote.storage.region");
 
         assertThat(http.asked)
@@ -286,13 +288,13 @@ final class S3StoreTest {
     @CsvSource({"false, https://store.test/history/a", "true, https://history.store.test/a"})
     void theBucketIsInThePathOrInTheHostName(boolean isVirtualHosted, String expected) {
         Unconnected http = new Unconnected();
-        S3ConnectionSettings access = new S3ConnectionSettings(
+        CloudStoreSettings access = new CloudStoreSettings(
                 Optional.of("https://store.test"),
                 Optional.empty(),
                 Optional.of("environment"),
                 isVirtualHosted,
                 Optional.empty());
-        opened.add(new S3Store(BucketAddress.at("s3://history", access), KEYS, http, AwsClients.CALL_MAX));
+        opened.add(new S3Store(BucketAddress.at("s3://history", access), KEYS, http, CloudCallLimits.CALL_MAX));
 
         assertThatThrownBy(() -> opened.getLast().get("a")).hasMessageContaining("the host is unknown");
 
@@ -325,7 +327,7 @@ final class S3StoreTest {
     void requestsGoThroughTheConfiguredProxy() throws ObjectStoreException {
         proxy.answers(200, "", "ETag", "\"5d41402abc4b2a76b9719d911017c592\"");
 
-        open(Optional.of(stub.address()), AwsClients.http(Optional.of(proxy.address())), AwsClients.CALL_MAX)
+        open(Optional.of(stub.address()), AwsClients.http(Optional.of(proxy.address())), CloudCallLimits.CALL_MAX)
                 .put("a", HELLO);
 
         assertThat(proxy.requests)

@@ -9,9 +9,9 @@ import io.lograft.metadata.setting.RemoteStorageSettingTable;
  * @param url the name of the setting that holds the store's URL
  * @param prefix the common beginning of all other names
  */
-public record S3SettingNames(String url, String prefix) {
-    public static final S3SettingNames BROKER =
-            new S3SettingNames(RemoteStorageSettingTable.REMOTE_URL.key(), "remote.storage.");
+public record CloudStoreSettingNames(String url, String prefix) {
+    public static final CloudStoreSettingNames BROKER =
+            new CloudStoreSettingNames(RemoteStorageSettingTable.REMOTE_URL.key(), "remote.storage.");
 
     /** Returns the full name of a setting such as {@code region}. */
     public String of(String setting) {

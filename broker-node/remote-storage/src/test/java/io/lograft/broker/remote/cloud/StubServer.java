@@ -1,4 +1,4 @@
-package io.lograft.broker.remote.s3;
+package io.lograft.broker.remote.cloud;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
@@ -16,20 +16,20 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** An HTTP server on loopback that records its requests, and gives the answers that a test has queued. */
-final class StubServer implements AfterEachCallback {
-    /** @param line the method and the target, such as "GET /a?b" */
-    record Seen(String line, Headers headers, String body) {}
+public final class StubServer implements AfterEachCallback {
+    /** A request, whose line has the method and the target, such as "GET /a?b". */
+    public record Seen(String line, Headers headers, String body) {}
 
     /** What the stub does with one request. */
-    interface Reaction {
+    public interface Reaction {
         void to(HttpExchange exchange) throws IOException;
     }
 
-    final List<Seen> requests = new CopyOnWriteArrayList<>();
+    public final List<Seen> requests = new CopyOnWriteArrayList<>();
     private final Queue<Reaction> reactions = new ConcurrentLinkedQueue<>();
     private final HttpServer server;
 
-    StubServer() {
+    public StubServer() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
@@ -39,12 +39,12 @@ final class StubServer implements AfterEachCallback {
         server.start();
     }
 
-    String address() {
+    public String address() {
         return "http://localhost:" + server.getAddress().getPort();
     }
 
-    /** @param headers names and values in turn */
-    void answers(int status, String body, String... headers) {
+    /** Queues an answer. The headers are names and values in turn. */
+    public void answers(int status, String body, String... headers) {
         reacts(exchange -> {
             requests.add(new Seen(
                     exchange.getRequestMethod() + " " + exchange.getRequestURI(),
@@ -60,15 +60,15 @@ final class StubServer implements AfterEachCallback {
         });
     }
 
-    void refuses(int status, String code, String message, String... headers) {
+    public void refuses(int status, String code, String message, String... headers) {
         answers(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>", headers);
     }
 
-    void reacts(Reaction reaction) {
+    public void reacts(Reaction reaction) {
         reactions.add(reaction);
     }
 
-    void stop() {
+    public void stop() {
         server.stop(0);
     }
 

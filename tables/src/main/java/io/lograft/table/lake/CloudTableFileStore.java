@@ -1,9 +1,11 @@
 package io.lograft.table.lake;
 
+import io.lograft.broker.remote.azure.AzureBlobStore;
+import io.lograft.broker.remote.cloud.CloudObjectStore;
 import io.lograft.broker.remote.s3.S3Store;
-import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.AzureLocation;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.model.Backoff;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,11 +18,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stores the files of Iceberg tables in S3, using the client of tiered storage. It uses only the configured source of
- * credentials.
+ * Stores the files of Iceberg tables in S3 or in Azure, using the clients of tiered storage. It uses only the
+ * configured sources of credentials.
  */
-public final class S3TableFileStore implements TableFileStore {
-    private static final Pattern URL = Pattern.compile("s3[an]?://([^/]+)/(.+)");
+public final class CloudTableFileStore implements TableFileStore {
+    private static final Pattern S3_URL = Pattern.compile("s3[an]?://([^/]+)/(.+)");
 
     /** Requests are retried, because a failure forces a whole round to be repeated. */
     private static final int ATTEMPTS = 3;
@@ -28,13 +30,34 @@ public final class S3TableFileStore implements TableFileStore {
     /** A store that answers "503 SlowDown" would refuse an immediate retry too. */
     private static final Backoff BACKOFF = new Backoff(500, 1_000);
 
-    private final S3ConnectionSettings access;
+    private final CloudStoreSettings s3;
+    private final CloudStoreSettings azure;
 
-    /** A catalog may choose the bucket. */
-    private final Map<String, S3Store> buckets = new ConcurrentHashMap<>();
+    /** The stores by the URL of their bucket or container, which a catalog may choose. */
+    private final Map<String, CloudObjectStore> buckets = new ConcurrentHashMap<>();
 
-    public S3TableFileStore(S3ConnectionSettings access) {
-        this.access = access;
+    public CloudTableFileStore(CloudStoreSettings s3, CloudStoreSettings azure) {
+        this.s3 = s3;
+        this.azure = azure;
+    }
+
+    /** Returns why the settings cannot reach the files at this {@code s3://} or {@code abfss://} URL, if they cannot. */
+    public Optional<String> faultWith(String url) {
+        Optional<AbfsUrl> inAzure = AbfsUrl.parse(url);
+        if (inAzure.isEmpty()) {
+            return s3.faultWith(url);
+        }
+        return azure.faultWith(
+                        inAzure.get().containerUrl() + "/" + inAzure.get().path())
+                .or(() -> faultWithDomain(inAzure.get()));
+    }
+
+    /** A path may come from a catalog or from a table's metadata, so its host must not choose who gets the keys. */
+    private Optional<String> faultWithDomain(AbfsUrl url) {
+        return azure.endpoint().isEmpty() && !url.domain().equals(AzureLocation.PUBLIC_DOMAIN)
+                ? Optional.of(url + " is not in Azure's public cloud, and needs "
+                        + azure.names().of("endpoint"))
+                : Optional.empty();
     }
 
     @Override
@@ -70,21 +93,14 @@ public final class S3TableFileStore implements TableFileStore {
 
     @Override
     public void list(String folderUrl, String prefix, Consumer<String> names) throws IOException {
-        for (String last = prefix; ; ) {
-            String after = last;
-            List<String> page = call(
-                    folderUrl + "/",
-                    (bucket, folder) -> bucket.list(folder, folder + after).stream()
-                            .map(ObjectStore.Listed::key)
-                            .map(key -> key.substring(folder.length()))
-                            .takeWhile(name -> name.startsWith(prefix))
-                            .toList());
-            if (page.isEmpty()) {
-                return;
-            }
-            page.forEach(names);
-            last = page.getLast();
-        }
+        Optional<String> next = Optional.empty();
+        do {
+            Optional<String> from = next;
+            CloudObjectStore.NamePage page =
+                    call(folderUrl + "/", (bucket, folder) -> bucket.listNames(folder, prefix, from));
+            page.names().forEach(names);
+            next = page.next();
+        } while (next.isPresent());
     }
 
     @Override
@@ -96,22 +112,32 @@ public final class S3TableFileStore implements TableFileStore {
     }
 
     private interface Call<T> {
-        T on(S3Store bucket, String key) throws ObjectStoreException;
+        T on(CloudObjectStore bucket, String key) throws ObjectStoreException;
     }
 
     private <T> T call(String url, Call<T> call) throws IOException {
-        Matcher parts = URL.matcher(url);
+        Optional<AbfsUrl> inAzure = AbfsUrl.parse(url);
+        if (inAzure.isPresent()) {
+            throwIfPresent(azure.faultWith(inAzure.get().containerUrl()).or(() -> faultWithDomain(inAzure.get())));
+            CloudObjectStore container = buckets.computeIfAbsent(
+                    inAzure.get().containerUrl(), first -> AzureBlobStore.openForTables(first, azure));
+            return withRetries(() -> call.on(container, inAzure.get().path()), Thread::sleep);
+        }
+        Matcher parts = S3_URL.matcher(url);
         if (!parts.matches()) {
             throw new IOException(
                     "the table has the file " + url + ", which is in no bucket; name its directory with --to");
         }
-        String bucketUrl = S3ConnectionSettings.SCHEME + parts.group(1);
-        Optional<String> fault = access.faultWith(bucketUrl);
+        String bucketUrl = CloudStoreSettings.S3_SCHEME + parts.group(1);
+        throwIfPresent(s3.faultWith(bucketUrl));
+        CloudObjectStore bucket = buckets.computeIfAbsent(bucketUrl, first -> S3Store.open(first, s3));
+        return withRetries(() -> call.on(bucket, parts.group(2)), Thread::sleep);
+    }
+
+    private static void throwIfPresent(Optional<String> fault) throws IOException {
         if (fault.isPresent()) {
             throw new IOException(fault.get());
         }
-        S3Store bucket = buckets.computeIfAbsent(bucketUrl, first -> S3Store.open(first, access));
-        return withRetries(() -> call.on(bucket, parts.group(2)), Thread::sleep);
     }
 
     interface Request<T> {
@@ -147,6 +173,6 @@ public final class S3TableFileStore implements TableFileStore {
 
     @Override
     public void close() {
-        buckets.values().forEach(S3Store::close);
+        buckets.values().forEach(CloudObjectStore::close);
     }
 }
