@@ -41,6 +41,7 @@ final class MessageParsingTest {
             Map.entry("CheckRemoteStorageCommand.java", "a prefix that it must not print twice"),
             Map.entry("GrpcInboundRequestLimiter.java", "characters that cannot be shown"),
             Map.entry("BrokerMain.java", "characters that cannot be shown"),
+            Map.entry("AzureTokenClient.java", "a secret that the issuer of tokens may quote"),
             Map.entry("ControllerToBrokerProbe.java", "the operating system"),
             Map.entry("ClientRpcSender.java", "the operating system"),
             Map.entry("DiskFault.java", "the operating system"),
