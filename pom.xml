@@ -105,7 +105,7 @@
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- The JUnit tags of the tests that take an hour or need a prepared machine. "bin/test PART" prepares it, and runs them. -->
-    <tests.demanding>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg,spark,postgresql,locales,azurite,keycloak</tests.demanding>
+    <tests.demanding>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg,spark,postgresql,locales,azurite,keycloak,opentelemetry</tests.demanding>
     <!-- The quick run, as expressions of JUnit tags: the unit tests, the tests with real processes, and what both leave out.
          The first three profiles select other tests. -->
     <unit.tags>any()|none()</unit.tags>

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants
 
 # The JUnit tags of the tests with large outside programs. The gate neither installs nor runs them.
-readonly outside_programs=seaweedfs,azurite,pyiceberg,spark,postgresql,serializers
+readonly outside_programs=seaweedfs,azurite,pyiceberg,spark,postgresql,serializers,opentelemetry,keycloak
 
 # wants_all_of PART: true if the part runs with its outside programs.
 wants_all_of() { [[ $size == all ]] && wants "$1"; }
@@ -19,6 +19,8 @@ prepare_machine() {
     install_debezium
   fi
   if wants_all_of kafka; then install_serializers; fi
+  if wants_all_of clients; then install_opentelemetry; fi
+  if wants_all_of console; then install_keycloak; fi
   if wants upgrade; then build_last_release; fi
 }
 
@@ -180,6 +182,12 @@ install_spark() {
   mvn -B -q -f it-tests/spark package < /dev/null
 }
 
+# The identity provider for single sign-on at the console.
+install_keycloak() {
+  [[ -d target/keycloak ]] || echo "Installing Keycloak …"
+  mvn -B -q -f it-tests/keycloak package < /dev/null
+}
+
 # Kafka Connect with Debezium, and Debian's PostgreSQL. The setting keeps its package from starting a server.
 install_debezium() {
   [[ -d target/debezium ]] || echo "Installing Debezium …"
@@ -206,6 +214,16 @@ install_serializers() {
 }
 
 has_serializers() { [[ -x target/serializers/bin/python && -x target/serializers/bin/protoc ]]; }
+
+# OpenTelemetry for the traces of the Python package. Debian has none.
+install_opentelemetry() {
+  if ! has_opentelemetry && type -P micromamba > /dev/null; then
+    echo "Installing OpenTelemetry for Python …"
+    micromamba create -y -q -p "$PWD/target/opentelemetry" -c conda-forge python=3.12 opentelemetry-sdk grpcio protobuf > /dev/null
+  fi
+}
+
+has_opentelemetry() { [[ -x target/opentelemetry/bin/python ]] || examples/python-with grpc opentelemetry.sdk > /dev/null; }
 
 # Node runs the clients in another language, and its npm brings the linters of the .proto files and of the console.
 need_node() {
@@ -259,6 +277,7 @@ tags_to_leave_out() {
   has_pyiceberg || leave_out pyiceberg 'the tests in which pyiceberg reads tables. They need micromamba.'
   has_postgresql || leave_out postgresql "the test of Debezium's changes in a table. It needs Debian's package postgresql."
   has_serializers || leave_out serializers 'the tests of the schema registry with unchanged serializers. They need micromamba.'
+  has_opentelemetry || leave_out opentelemetry "the tests of the Python package's traces. They need opentelemetry-sdk, or micromamba."
   echo "$tags"
 }
 

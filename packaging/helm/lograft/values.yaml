@@ -49,13 +49,14 @@ storage:
 
 # A bucket for tiered topics. docs/operations/remote-storage.md says which rights it needs.
 remoteStorage:
-  # Such as s3://history/lograft. Default: no remote storage.
+  # Such as s3://history/lograft or azure://acme/history/lograft. Default: no remote storage.
   url: ""
   # Amazon S3 needs the region, and another store its address.
   region: ""
   endpoint: ""
   # Set one of the next three.
-  # The name of a secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A change needs no restart.
+  # The name of a secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. For Azure, it has
+  # AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. A change needs no restart.
   secret: ""
   # A role in AWS that trusts the brokers' service account. The brokers assume it with a web identity.
   roleArn: ""

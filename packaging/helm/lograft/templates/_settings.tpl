@@ -54,7 +54,11 @@ remote.storage.credentials={{ if .secret }}file:/etc/lograft/remote-storage{{ el
 {{- if ne (len $sources) 1 -}}
 {{- fail "remoteStorage.url needs exactly one of remoteStorage.secret, remoteStorage.roleArn and remoteStorage.credentials" -}}
 {{- end -}}
-{{- if not (or .region .endpoint) -}}
+{{- if hasPrefix "azure://" .url -}}
+{{- if .roleArn -}}
+{{- fail "remoteStorage.roleArn is for AWS; on Azure, set remoteStorage.secret or remoteStorage.credentials" -}}
+{{- end -}}
+{{- else if not (or .region .endpoint) -}}
 {{- fail "remoteStorage.url needs remoteStorage.region for Amazon S3, or remoteStorage.endpoint for another store" -}}
 {{- end -}}
 {{- else if or $sources .region .endpoint -}}

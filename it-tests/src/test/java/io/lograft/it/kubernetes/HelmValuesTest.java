@@ -58,6 +58,7 @@ class HelmValuesTest {
             {remoteStorage: {url: "s3://h", region: r}}                | exactly one of remoteStorage.secret
             {remoteStorage: {url: "s3://h", region: r, secret: s3, credentials: instance}} | exactly one of
             {remoteStorage: {url: "s3://h", secret: s3}}               | needs remoteStorage.region
+            {remoteStorage: {url: "azure://acme/logs", roleArn: "arn:r"}} | remoteStorage.roleArn is for AWS
             {remoteStorage: {url: "s3://h", region: r, secret: s3}, settings: {remote.storage.region: q}} | sets remote.storage.region itself
             """)
     void wrongValuesAreRefusedByName(String values, String reason) throws Exception {
@@ -176,6 +177,14 @@ class HelmValuesTest {
                         "{name: remote-storage, mountPath: /etc/lograft/remote-storage,",
                         "{name: remote-storage, secret: {secretName: \"keys\"")
                 .doesNotContain("remote.storage.region", "AWS_");
+    }
+
+    @Test
+    void aContainerInAzureNeedsNoRegion() throws Exception {
+        assertThat(render("remoteStorage: {url: 'azure://acme/history/shop', credentials: web-identity}")
+                        .orFail())
+                .contains(
+                        "remote.storage.url=azure://acme/history/shop\n", "remote.storage.credentials=web-identity\n");
     }
 
     @Test
