@@ -118,6 +118,15 @@ external:
   # With LoadBalancer: the networks that may connect. Default: all.
   sourceRanges: []
 
+# Topics, queues, subjects, roles, ACLs and quotas, in the format of "lograft apply". A job applies them after each change.
+# Give the file's content as a map, or as text: --set-file declare=cluster.yaml
+declare: ""
+declareOptions:
+  # Also remove what the declaration owns and does not list, except topics.
+  prune: false
+  # With prune, also delete such topics, with all their records.
+  deleteTopics: false
+
 # Both need the Prometheus Operator.
 monitoring:
   # Scrape the brokers. On a secure cluster this adds the user prometheus, with the role viewer.

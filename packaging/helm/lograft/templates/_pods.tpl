@@ -78,6 +78,7 @@ The spec of a pod that runs one command. It takes a dict with
   args     of lograft
   account  the suffix of its service account, if it talks to Kubernetes
   admin    true if it talks to the brokers
+  files    the name of a ConfigMap, which it gets in /etc/lograft/files
 */}}
 {{- define "lograft.commandPod" -}}
 {{- $root := .root -}}
@@ -112,6 +113,9 @@ containers:
       {{- if $signsIn }}
       - {name: admin, mountPath: /etc/lograft/admin, readOnly: true}
       {{- end }}
+      {{- if .files }}
+      - {name: files, mountPath: /etc/lograft/files, readOnly: true}
+      {{- end }}
 volumes:
   # In memory, because keys pass through it.
   - {name: tmp, emptyDir: {medium: Memory}}
@@ -121,6 +125,9 @@ volumes:
   {{- if $signsIn }}
   # Optional, because the check runs before the upgrade that creates the first certificates.
   - {name: admin, secret: {secretName: {{ $name }}-user-admin, defaultMode: 288, optional: true}}
+  {{- end }}
+  {{- with .files }}
+  - {name: files, configMap: {name: {{ . }}}}
   {{- end }}
 {{- end -}}
 

@@ -1,6 +1,8 @@
 package io.lograft.cli;
 
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.apply.ApplyCommand;
+import io.lograft.cli.apply.ExportCommand;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
 import io.lograft.cli.consume.ConsumeCommand;
@@ -60,7 +62,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * The entry point of the {@code lograft} CLI. The exit status is 0 for success, 1 for failure (with one line
- * {@code error: CODE: why} on stderr), and 2 for a usage error.
+ * {@code error: CODE: why} on stderr), and 2 for a usage error. {@code apply --dry-run} has 3 for a difference.
  *
  * <p>Most commands extend {@link ConnectedCommand} and return a {@link CliCommandResult}. The others implement
  * {@code Callable<Integer>} and use {@link CliContext#of}.
@@ -141,6 +143,8 @@ public final class Main implements Callable<Integer> {
         nouns.put("group", GroupCommand::new);
         nouns.put("queue", QueueCommands::new);
         nouns.put("schema", SchemaCommand::new);
+        nouns.put("apply", ApplyCommand::new);
+        nouns.put("export", ExportCommand::new);
         nouns.put("client", ClientConnectionsCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);

@@ -1,5 +1,11 @@
 package io.lograft.cli;
 
+import io.lograft.broker.report.Json;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.NewTopic;
+import io.lograft.client.queue.QueueKeys;
+import io.lograft.broker.service.policy.TopicPolicy;
+
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -38,6 +44,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.local",
                     "io.lograft.cli.log",
                     "io.lograft.cli.planning",
+                    "io.lograft.cli.apply..", // Its own rules below are stricter.
                     "io.lograft.cli.migration.files")
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
@@ -101,6 +108,69 @@ final class CliArchitectureTest {
                     "picocli",
                     "com.google.gson",
                     "java..");
+
+    @ArchTest
+    static final ArchRule APPLY_USES_THE_PUBLIC_API = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.apply")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli",
+                    "io.lograft.cli.apply..",
+                    "io.lograft.cli.topic",
+                    REPORT,
+                    SCHEMA,
+                    "io.lograft.access",
+                    "io.lograft.client",
+                    "io.lograft.client.group",
+                    "io.lograft.client.queue",
+                    "io.lograft.metadata.setting",
+                    "io.lograft.model",
+                    "picocli",
+                    "java..");
+
+    /** The planner checks with the brokers' own rules. Of the SDK it knows only the values that describe a request. */
+    private static final DescribedPredicate<JavaClass> RULES_AND_VALUES_OF_APPLY = JavaClass.Predicates.belongToAnyOf(
+                    CliFailure.class, Json.class, NewQueue.class, NewTopic.class, QueueKeys.class, TopicPolicy.class)
+            .or(JavaClass.Predicates.resideInAnyPackage(
+                    "io.lograft.cli.apply.model",
+                    SCHEMA,
+                    "io.lograft.access",
+                    "io.lograft.metadata.access",
+                    "io.lograft.metadata.command",
+                    "io.lograft.metadata.control",
+                    "io.lograft.metadata.setting",
+                    "io.lograft.model",
+                    "java.lang..",
+                    "java.math",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.regex",
+                    "java.util.stream"));
+
+    @ArchTest
+    static final ArchRule THE_VALUES_OF_APPLY_ARE_PURE = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.apply.model")
+            .should()
+            .onlyDependOnClassesThat(RULES_AND_VALUES_OF_APPLY);
+
+    @ArchTest
+    static final ArchRule THE_PLANNER_OF_APPLY_IS_PURE = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.apply.plan")
+            .should()
+            .onlyDependOnClassesThat(
+                    RULES_AND_VALUES_OF_APPLY.or(JavaClass.Predicates.resideInAPackage("io.lograft.cli.apply.plan")));
+
+    @ArchTest
+    static final ArchRule THE_FILES_OF_APPLY_KNOW_NO_CLUSTER = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.apply.file")
+            .should()
+            .onlyDependOnClassesThat(RULES_AND_VALUES_OF_APPLY.or(JavaClass.Predicates.resideInAnyPackage(
+                    "io.lograft.cli", "io.lograft.cli.apply.file", REPORT, TEXT, "org.snakeyaml..", "java..")));
 
     @ArchTest
     static final ArchRule THE_LOAD_KNOWS_NO_COMMAND = classes()

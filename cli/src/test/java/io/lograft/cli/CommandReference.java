@@ -38,7 +38,7 @@ final class CommandReference {
                 `lograft help topic create` prints the same for one command. For an introduction, read the
                 [guide to the command line](../guides/command-line.md).
 
-                The exit status is 0 if a command succeeds, 1 if it fails, and 2 if it is used wrongly.
+                The exit status is 0 if a command succeeds, 1 if it fails, and 2 if it is used wrongly. `apply --dry-run` exits with 3 if it finds a difference.
 
                 | command | purpose |
                 |---|---|

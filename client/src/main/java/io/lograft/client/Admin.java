@@ -156,6 +156,16 @@ public final class Admin implements QueueTopics {
         return join(topics.createTopicIfAbsent(topic));
     }
 
+    /** Throws as {@link #createTopic} would, but creates nothing. */
+    public void validateCreateTopic(NewTopic topic) {
+        topics.validateCreateTopic(topic);
+    }
+
+    /** Throws as {@link #alterTopic} would, but changes nothing. */
+    public void validateAlterTopic(String name, Map<String, String> set, Collection<String> remove) {
+        topics.validateAlterTopic(name, set, remove);
+    }
+
     /** Deletes a topic with all its records. */
     public void deleteTopic(String name) {
         join(deleteTopicAsync(name));

@@ -308,16 +308,35 @@ public final class RestoreAdmin {
                 ErrorCode.UNKNOWN_TOPIC);
     }
 
+    /** Returns whether the cluster still keeps a deleted topic of this name in remote storage. */
+    public boolean hasDeletedTopic(String name) {
+        try {
+            findId(name);
+            return true;
+        } catch (LograftException refused) {
+            return switch (refused.code()) {
+                case UNKNOWN_TOPIC, TOPIC_ALREADY_EXISTS -> false;
+                // The broker refuses to choose among several.
+                case RESTORE_FAILED -> true;
+                default -> throw refused;
+            };
+        }
+    }
+
+    private ByteString findId(String name) {
+        return calls.callAndWait(
+                        RestoreServiceGrpc.getFindDeletedTopicMethod(),
+                        FindDeletedTopicRequest.newBuilder().setName(name).build())
+                .getTopicId();
+    }
+
     /** Resolves the deleted topic's id, which a broker needs to recognize a retry after a lost response. */
     private ByteString idOf(String name, Optional<TopicId> id) {
         if (id.isPresent()) {
             return WireBytes.topicId(id.get());
         }
         try {
-            return calls.callAndWait(
-                            RestoreServiceGrpc.getFindDeletedTopicMethod(),
-                            FindDeletedTopicRequest.newBuilder().setName(name).build())
-                    .getTopicId();
+            return findId(name);
         } catch (LograftException refused) {
             if (refused.code() != ErrorCode.UNSUPPORTED_VERSION) {
                 throw refused;

@@ -134,12 +134,27 @@ final class TopicAdminCalls {
         return join(calls.call(rpc, reply -> AdminProtoConverter.listing(reply.getResult())));
     }
 
+    void validateCreateTopic(NewTopic topic) {
+        ClientRpcSender.Request<CreateTopicsRequest, CreateTopicsResponse> rpc = new ClientRpcSender.Request<>(
+                AdminServiceGrpc.getCreateTopicsMethod(),
+                AdminProtoConverter.creation(topic).toBuilder().setValidateOnly(true).build(),
+                reply -> AdminProtoConverter.firstFailure(reply.getResultsList()));
+        join(calls.call(rpc, reply -> null));
+    }
+
     TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {
-        AlterTopicRequest request = AlterTopicRequest.newBuilder()
-                .setTopic(name)
-                .putAllSet(set)
-                .addAllRemove(remove)
-                .build();
+        return alterTopic(alteration(name, set, remove).build());
+    }
+
+    void validateAlterTopic(String name, Map<String, String> set, Collection<String> remove) {
+        alterTopic(alteration(name, set, remove).setValidateOnly(true).build());
+    }
+
+    private static AlterTopicRequest.Builder alteration(String name, Map<String, String> set, Collection<String> remove) {
+        return AlterTopicRequest.newBuilder().setTopic(name).putAllSet(set).addAllRemove(remove);
+    }
+
+    private TopicListing alterTopic(AlterTopicRequest request) {
         ClientRpcSender.Request<AlterTopicRequest, AlterTopicResponse> rpc = new ClientRpcSender.Request<>(
                 AdminServiceGrpc.getAlterTopicMethod(),
                 request,

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * Creates a topic for the CLI, retrying after timeouts, and waits for its leaders. Creating many partitions on slow
  * disks can take longer than one request's timeout.
  */
-final class RetryingTopicCreator {
+public final class RetryingTopicCreator {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** The logs of so few partitions open within the time for which a broker holds a client's first request. */
@@ -26,13 +26,13 @@ final class RetryingTopicCreator {
     private final NewTopic topic;
     private boolean mayBeCreated;
 
-    RetryingTopicCreator(Admin admin, NewTopic topic) {
+    public RetryingTopicCreator(Admin admin, NewTopic topic) {
         this.admin = admin;
         this.topic = topic;
     }
 
     /** Creates the topic, and retries after timeouts. An unreachable cluster fails at once. */
-    TopicListing create() throws InterruptedException {
+    public TopicListing create() throws InterruptedException {
         return new Deadline(TIMEOUT).retrying(this::attempt, RetryingTopicCreator::isUndecided);
     }
 

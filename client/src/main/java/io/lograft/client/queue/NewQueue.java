@@ -62,7 +62,8 @@ public record NewQueue(String name, List<String> topics, Map<String, String> set
         return new NewQueue(name, topics, more);
     }
 
-    Map<String, String> defaults() {
+    /** Returns the settings that the queue gets in place of the brokers' defaults, unless {@link #settings} has them. */
+    public Map<String, String> defaults() {
         return Map.of(
                 QueueKeys.OFFSET_RESET, "earliest",
                 QueueKeys.ISOLATION, "read_committed",
@@ -78,7 +79,8 @@ public record NewQueue(String name, List<String> topics, Map<String, String> set
         return "dlq." + name.replaceAll("[^a-zA-Z0-9._-]", "_");
     }
 
-    String deadLetterTopic() {
+    /** Returns the name of the dead-letter topic; empty if dead records are only counted. */
+    public String deadLetterTopic() {
         return settings.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, defaultDeadLetterTopic());
     }
 }

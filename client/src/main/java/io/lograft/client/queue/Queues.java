@@ -115,16 +115,8 @@ public final class Queues {
      * settings then stay as they are.
      */
     public boolean create(NewQueue queue) {
-        CreateQueueRequest request = CreateQueueRequest.newBuilder()
-                .setQueue(queue.name())
-                .putAllSettings(queue.settings())
-                .putAllDefaultSettings(queue.defaults())
-                .addAllTopics(queue.topics())
-                .build();
-        CreateQueueResponse checked = calls.coordinator(
-                queue.name(),
-                QueueServiceGrpc.getCreateQueueMethod(),
-                request.toBuilder().setValidateOnly(true).build());
+        CreateQueueRequest request = creation(queue);
+        CreateQueueResponse checked = validate(request);
         boolean existed = checked.getExisted();
         if (!existed) {
             checkExist(queue.topics());
@@ -139,6 +131,27 @@ public final class Queues {
             start(queue.name(), created, queue.topics());
         }
         return !existed;
+    }
+
+    /** Throws if {@link #create} would be refused, but creates nothing. The queue's topics need not exist yet. */
+    public void validate(NewQueue queue) {
+        validate(creation(queue));
+    }
+
+    private CreateQueueResponse validate(CreateQueueRequest request) {
+        return calls.coordinator(
+                request.getQueue(),
+                QueueServiceGrpc.getCreateQueueMethod(),
+                request.toBuilder().setValidateOnly(true).build());
+    }
+
+    private static CreateQueueRequest creation(NewQueue queue) {
+        return CreateQueueRequest.newBuilder()
+                .setQueue(queue.name())
+                .putAllSettings(queue.settings())
+                .putAllDefaultSettings(queue.defaults())
+                .addAllTopics(queue.topics())
+                .build();
     }
 
     private void checkExist(Collection<String> topics) {

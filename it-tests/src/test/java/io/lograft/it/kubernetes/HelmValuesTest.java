@@ -1,7 +1,12 @@
 package io.lograft.it.kubernetes;
 
+import io.lograft.cli.apply.file.DeclarationParser;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.access.RoleMember;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +58,9 @@ class HelmValuesTest {
             {rest: {enabled: true, port: 8081}}                        | a number of its own
             {external: {enabled: true}}                                | needs external.bootstrapHost
             {external: {enabled: true, bootstrapHost: a, brokerHost: b}} | must contain {id}
+            {declare: {topics: [{name: 1.10}]}}                        | name
+            {declare: {roles: [{name: a, members: [no]}]}}             | members
+            {declareOptions: {deleteTopics: true}}                     | needs declareOptions.prune
             {remoteStorage: {url: history}}                            | url
             {remoteStorage: {secret: s3}}                              | no effect without remoteStorage.url
             {remoteStorage: {url: "s3://h", region: r}}                | exactly one of remoteStorage.secret
@@ -75,6 +83,8 @@ class HelmValuesTest {
                 "security:",
                 "external:",
                 "monitoring:",
+                "declare:",
+                "declareOptions:",
                 "ports:",
                 "image:",
                 "affinity:"
@@ -252,6 +262,44 @@ class HelmValuesTest {
         assertThat(render("monitoring: {rules: true, serviceMonitor: true}").orFail())
                 .contains(rules)
                 .contains("--users=admin,prometheus", "name: shop-lograft-user-prometheus", "- viewer\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"declare:", "declare: |"})
+    void theJobGetsADeclarationFromAMapOrAText(String key) throws Exception {
+        String rendered = render(key + """
+
+                          topics: [{name: "1.10", config: {retention.bytes: 10000000000}}]
+                          roles: [{name: shop, members: ["Group:/a&b"]}]
+                        """).orFail();
+        String quoted = rendered.replaceFirst("(?s).*\n  declare.yaml: ([^\n]*).*", "$1");
+        Declarations declared = new DeclarationParser()
+                .add("declare.yaml", directory, JsonParser.parseString(quoted).getAsString())
+                .declarations();
+        assertThat(declared.topics().getFirst().name()).isEqualTo("1.10");
+        assertThat(Declarations.plain(declared.topics().getFirst().config()))
+                .containsEntry("retention.bytes", "10000000000");
+        assertThat(declared.access().getFirst().value()).isEqualTo(new RoleMember("shop", "Group:/a&b"));
+        assertThat(rendered)
+                .containsPattern("(?s)name: (shop-lograft-declare-\\w{8})\n.*- apply\n.*configMap: \\{name: \\1}")
+                .doesNotContain("--prune");
+    }
+
+    @Test
+    void eachChangeOfTheDeclarationOrItsOptionsMakesANewJob() throws Exception {
+        String topic = "declare: {topics: [{name: a}]}";
+        String pruned = render(topic + "\ndeclareOptions: {prune: true, deleteTopics: true}")
+                .orFail();
+        assertThat(pruned).contains("- --prune\n", "- --delete-topics\n");
+        assertThat(List.of(
+                        pruned,
+                        render(topic).orFail(),
+                        render("declare: {topics: [{name: b}]}").orFail()))
+                .map(objects ->
+                        objects.replaceFirst("(?s).*kind: Job\nmetadata:\n  name: (shop-lograft-declare-\\w+).*", "$1"))
+                .allMatch(name -> name.startsWith("shop-lograft-declare-"))
+                .doesNotHaveDuplicates();
+        assertThat(render("{}").orFail()).doesNotContain("declare");
     }
 
     @Test

@@ -70,6 +70,9 @@ class KubernetesTest {
                   # The disk of this machine may be well filled.
                   balance.disk.max.percent: 100
                 minReadySeconds: 3
+                declare:
+                  roles: [{name: shop, members: [shop-app]}]
+                  acls: [{principal: "Role:shop", allow: [read], resources: ["topic:shop.*"]}]
                 """.formatted(
                                 GRPC,
                                 KAFKA,
@@ -98,6 +101,9 @@ class KubernetesTest {
         assertThat(release.lograft("security status")).contains("required").doesNotContain("open");
         assertThat(kubelet.file("lograft-0", "/etc/lograft/secrets/source/client.properties"))
                 .hasContent("security.protocol=SSL");
+        kubelet.await(
+                "the job has applied the declaration",
+                () -> release.lograft("security explain shop-app read topic:shop.orders").startsWith("allowed"));
     }
 
     @Test

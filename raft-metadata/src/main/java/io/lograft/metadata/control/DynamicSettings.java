@@ -119,12 +119,13 @@ public final class DynamicSettings {
                     "no broker has registered as " + TopicNameAndConfigValidator.abbreviate(owner.name())));
         }
         return command.set().entrySet().stream()
-                .map(setting -> check(owner.kind(), setting.getKey(), setting.getValue(), image.metadataVersion()))
+                .map(setting -> refusal(owner.kind(), setting.getKey(), setting.getValue(), image.metadataVersion()))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    private static Optional<MetadataCommandReply> check(
+    /** Returns why the quorum refuses this plain value at this metadata version; empty if it takes the value. */
+    public static Optional<MetadataCommandReply> refusal(
             SettingsOwner.Kind kind, String key, String value, int version) {
         Optional<Setting<?>> announced = announced(key).filter(any -> kind == SettingsOwner.Kind.BROKER);
         Setting<?> setting = announced.orElseGet(() -> changeable(kind).get(key));

@@ -58,6 +58,18 @@ public final class TopicPolicy {
         this.rules = value(RULES).orElse(List.of());
     }
 
+    /**
+     * Returns the rule that a topic would break with this many partitions. It is for clients, because no request
+     * validates new partitions without adding them.
+     *
+     * @param brokerSettings the brokers' values by key, without empty ones
+     */
+    public static Optional<Violation> violationOfGrowth(
+            Map<String, String> brokerSettings, String topic, int partitionCount) {
+        TopicPolicy policy = new TopicPolicy(brokerSettings);
+        return policy.appliesTo(topic) ? policy.ofGrowth(partitionCount).findFirst() : Optional.empty();
+    }
+
     private static Pattern pattern(String text) {
         try {
             return Pattern.compile(text);

@@ -247,6 +247,11 @@ public final class SchemaRegistryImage {
         return configs.containsKey(owner) ? configs.get(owner).settings() : Map.of();
     }
 
+    /** Returns the subjects and contexts that have settings of their own. */
+    public Set<SubjectName> configuredNames() {
+        return configs.keySet();
+    }
+
     /** 0 for a context that has never had a schema. */
     public int highestId(String context) {
         return highestIds.getOrDefault(context, 0);

@@ -1,0 +1,101 @@
+package io.lograft.cli.apply;
+
+import io.lograft.client.Admin;
+import io.lograft.cli.apply.plan.ApplyPlan;
+import io.lograft.cli.apply.plan.ApplyPlanner;
+import io.lograft.cli.apply.plan.ApplyStep;
+import java.util.concurrent.Callable;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import io.lograft.cli.apply.file.DeclarationFileReader;
+import io.lograft.cli.apply.model.Declarations;
+import java.io.IOException;
+import java.util.List;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.cli.Main;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import io.lograft.cli.apply.plan.PruneMode;
+import picocli.CommandLine.Spec;
+
+/** {@code apply}: makes the cluster match some files. It reads, plans and validates everything before the first change. */
+@Command(
+        name = "apply",
+        description = "Make topics, queues, subjects, roles, ACLs, quotas and settings match YAML or JSON files.",
+        footer = {
+            "",
+            "It prints each step, and names those that can delete records. \"lograft export\" shows the format.",
+            "",
+            "Examples:",
+            "  lograft apply cluster.yaml --dry-run",
+            "  lograft apply teams/ --prune"
+        })
+public final class ApplyCommand implements Callable<Integer> {
+    /** The exit status of a dry run that has found a difference. */
+    private static final int DIFFERENT = 3;
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "1..*",
+            description = "A file, a folder with .yaml, .yml and .json files, or - for standard input.")
+    private List<String> files;
+
+    @Option(names = "--dry-run", description = "Only print the steps. The exit status is 3 if there are any.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--prune",
+            description = "Also remove what the files own and do not list, except topics. They own the names under"
+                    + " 'owns', and the settings of what they list.")
+    private boolean prunes;
+
+    @Option(names = "--delete-topics", description = "With --prune, also delete such topics, with all their records.")
+    private boolean deletesTopics;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (deletesTopics && !prunes) {
+            throw new CliFailure(CliFailure.USAGE, "--delete-topics needs --prune");
+        }
+        PruneMode mode = deletesTopics ? PruneMode.ALL : prunes ? PruneMode.ALL_BUT_TOPICS : PruneMode.NOTHING;
+        Declarations declarations = DeclarationFileReader.read(files, System.in);
+        CliContext context = CliContext.of(spec);
+        try (Lograft cluster = context.connect()) {
+            Admin admin = cluster.admin();
+            ClusterSnapshot snapshot = new ClusterSnapshotReader(admin).readFor(declarations);
+            ApplyPlanValidator validator =
+                    new ApplyPlanValidator(admin, ApplyPlanner.plan(declarations, snapshot, mode));
+            ApplyPlan plan = isDryRun ? validator.forDryRun() : validator.forRun();
+            ApplyPlanPrinter printer = new ApplyPlanPrinter(context, plan);
+            printer.printSteps();
+            if (isDryRun) {
+                printer.printDryRun();
+                return plan.steps().isEmpty() ? Main.DONE : DIFFERENT;
+            }
+            run(plan.steps(), new ApplyStepExecutor(admin, context.err()), printer);
+            return Main.DONE;
+        }
+    }
+
+    private static void run(List<ApplyStep> steps, ApplyStepExecutor executor, ApplyPlanPrinter printer)
+            throws InterruptedException {
+        for (int doneCount = 0; doneCount < steps.size(); doneCount++) {
+            ApplyStep step = steps.get(doneCount);
+            try {
+                executor.execute(step.change());
+            } catch (LograftException failed) {
+                printer.printOutcome(doneCount);
+                throw ApplyPlanValidator.failure(
+                        step, failed, "; the steps before it are done, and a new run continues with the rest");
+            }
+        }
+        printer.printOutcome(steps.size());
+    }
+}

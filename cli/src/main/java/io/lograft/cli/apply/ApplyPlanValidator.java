@@ -1,0 +1,192 @@
+package io.lograft.cli.apply;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.client.Admin;
+import io.lograft.model.Amount;
+import io.lograft.cli.apply.plan.ApplyChange;
+import io.lograft.cli.apply.plan.ApplyPlan;
+import io.lograft.cli.apply.plan.ApplyStep;
+import java.util.ArrayList;
+import io.lograft.cli.CliFailure;
+import java.util.stream.Collectors;
+import io.lograft.model.ErrorCode;
+import java.util.HashSet;
+import java.util.List;
+import io.lograft.client.LograftException;
+import java.util.Map;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.NewTopic;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
+import java.util.UUID;
+
+/**
+ * Asks the brokers whether they would take a plan's steps, and changes nothing. This finds what the planner cannot know,
+ * such as missing rights, topic policies and too few brokers. A step without a validate-only request is checked by a
+ * request that needs the same right and has no effect, where there is one.
+ */
+final class ApplyPlanValidator {
+    private final Admin admin;
+    private final ApplyPlan plan;
+
+    /** The topics that earlier steps create or change, which the brokers cannot judge yet. */
+    private final Set<String> changedTopics = new HashSet<>();
+
+    ApplyPlanValidator(Admin admin, ApplyPlan plan) {
+        this.admin = admin;
+        this.plan = plan;
+    }
+
+    /** Returns the plan with further warnings. Throws CliFailure for a step that would be refused. */
+    ApplyPlan forRun() {
+        List<ApplyStep> steps = new ArrayList<>();
+        for (ApplyStep step : plan.steps()) {
+            try {
+                steps.add(validated(step));
+                if (steps.size() > 1 && step.change() instanceof ApplyChange.AlterAccess access) {
+                    requireRightToChange(access);
+                }
+            } catch (LograftException refused) {
+                throw refusal(step, refused);
+            }
+        }
+        return new ApplyPlan(steps, plan.notes());
+    }
+
+    /** Like {@link #forRun}, but a missing right gives a note, so that a user who may only describe sees the plan. */
+    ApplyPlan forDryRun() {
+        List<ApplyStep> steps = new ArrayList<>();
+        List<String> denials = new ArrayList<>();
+        for (ApplyStep step : plan.steps()) {
+            try {
+                steps.add(validated(step));
+            } catch (LograftException refused) {
+                if (!refused.code().isDenial()) {
+                    throw refusal(step, refused);
+                }
+                steps.add(step);
+                denials.add(refused.reason());
+            }
+        }
+        List<String> notes = new ArrayList<>(plan.notes());
+        if (!denials.isEmpty()) {
+            notes.add("the brokers have not validated " + Amount.of(denials.size(), "step")
+                    + " that you may not apply: " + denials.getFirst());
+        }
+        return new ApplyPlan(steps, notes);
+    }
+
+    private ApplyStep validated(ApplyStep step) {
+        switch (step.change()) {
+            case ApplyChange.AlterSettings _ -> admin.operations().alterBrokers(Map.of(), List.of());
+            case ApplyChange.CreateTopic(NewTopic topic) -> {
+                changedTopics.add(topic.name());
+                validateCreation(topic);
+                return step.withWarnings(restoreWarning(topic.name()));
+            }
+            case ApplyChange.AlterTopic alter -> {
+                if (changedTopics.add(alter.name())) {
+                    admin.validateAlterTopic(alter.name(), alter.set(), alter.remove());
+                }
+            }
+            case ApplyChange.AddPartitions add -> admin.addPartitions(add.name(), add.presentCount());
+            case ApplyChange.CreateQueue(NewQueue queue) -> admin.queues().validate(withoutChangedTopics(queue));
+            case ApplyChange.AlterQueue alter -> admin.queues().alter(alter.name(), Map.of(), List.of());
+            case ApplyChange.AlterSubject alter -> admin.schemas().configure(alter.name(), Map.of());
+            case ApplyChange.AlterAccess access -> requireSecurity(access);
+            case ApplyChange.AddQueueTopics _,
+                    ApplyChange.RegisterSchema _,
+                    ApplyChange.DeleteTopic _,
+                    ApplyChange.DeleteQueue _,
+                    ApplyChange.DeleteSubject _ -> {
+                // Only the planner can check these.
+            }
+        }
+        return step;
+    }
+
+    /** A topic that another run has created since the plan was made is compared when its step runs. */
+    private void validateCreation(NewTopic topic) {
+        try {
+            admin.validateCreateTopic(topic);
+        } catch (LograftException refused) {
+            if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                throw refused;
+            }
+        }
+    }
+
+    private List<String> restoreWarning(String topic) {
+        try {
+            return admin.restores().hasDeletedTopic(topic)
+                    ? List.of("the new topic is empty; if you want the deleted one, run: lograft topic restore " + topic)
+                    : List.of();
+        } catch (LograftException refused) {
+            // A user who may create a topic need not be allowed to know of deleted ones.
+            if (refused.code().isDenial() || refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+
+    private NewQueue withoutChangedTopics(NewQueue queue) {
+        NewQueue rest = new NewQueue(
+                queue.name(),
+                queue.topics().stream()
+                        .filter(topic -> !changedTopics.contains(topic))
+                        .toList(),
+                queue.settings());
+        return changedTopics.contains(queue.deadLetterTopic()) ? rest.withDeadLetterTopic("") : rest;
+    }
+
+    private void requireSecurity(ApplyChange.AlterAccess access) {
+        if (entriesOf(access).anyMatch(entry -> !(entry instanceof Quota))
+                && admin.access().protection().stream()
+                        .anyMatch(broker -> broker.mode().equals("open"))) {
+            throw new LograftException(
+                    ErrorCode.SECURITY_DISABLED,
+                    "the cluster is open to all, so roles and ACLs would have no effect; run \"lograft security init\""
+                            + " and set security.dir first");
+        }
+    }
+
+    /** Removes entries that cannot exist. The audit log shows that, so it is done only if other steps come first. */
+    private void requireRightToChange(ApplyChange.AlterAccess access) {
+        String unused = "apply-check-" + UUID.randomUUID();
+        Set<AccessEntry> probes = entriesOf(access)
+                .<AccessEntry>map(entry -> entry instanceof Quota
+                        ? Quota.ofAnySize(new Quota.Owner(unused, ""), Quota.Kind.REQUEST_PERCENTAGE)
+                        : new RoleMember(unused, unused))
+                .collect(Collectors.toSet());
+        admin.access().alter(List.of(), probes);
+    }
+
+    private static Stream<AccessEntry> entriesOf(ApplyChange.AlterAccess access) {
+        return Stream.concat(access.put().stream(), access.remove().stream());
+    }
+
+    private CliFailure refusal(ApplyStep step, LograftException refused) {
+        boolean changesPolicy = plan.steps().stream()
+                .anyMatch(other -> other.change() instanceof ApplyChange.AlterSettings settings
+                        && Stream.concat(settings.set().keySet().stream(), settings.remove().stream())
+                                .anyMatch(TopicPolicySettingTable::has));
+        return failure(
+                step,
+                refused,
+                refused.code() == ErrorCode.POLICY_VIOLATION && changesPolicy
+                        ? "; a policy changes after the topics, so apply the settings alone first"
+                        : "; nothing was changed");
+    }
+
+    /** Returns the error for a step, with its file and line. */
+    static CliFailure failure(ApplyStep step, LograftException cause, String ending) {
+        return new CliFailure(
+                cause.code().name(),
+                step.position().map(position -> position + ": ").orElse("") + "cannot " + step.title() + ": "
+                        + cause.reason() + ending);
+    }
+}

@@ -1,0 +1,240 @@
+package io.lograft.cli.apply;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import java.util.stream.Collectors;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.model.Declarations;
+import java.time.Duration;
+import io.lograft.model.ErrorCode;
+import io.lograft.client.group.GroupListing;
+import java.util.HashSet;
+import io.lograft.model.InternalTopic;
+import java.util.Iterator;
+import java.util.List;
+import io.lograft.client.LograftException;
+import java.util.Map;
+import io.lograft.client.Operations;
+import java.util.Optional;
+import io.lograft.cli.apply.model.OwnedNames;
+import java.util.function.Predicate;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import java.util.Set;
+import io.lograft.metadata.setting.SettingTable;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import io.lograft.client.TopicDescription;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Reads a {@link ClusterSnapshot}. It asks only for what a run needs, so that a team without rights on the cluster can
+ * apply its own topics.
+ */
+record ClusterSnapshotReader(Admin admin) {
+    private static final String OF_TOPIC = "topic";
+    private static final String OF_ALL_BROKERS = "all brokers";
+    private static final String OF_ONE_BROKER = "this broker";
+    private static final Set<String> COPYING_STATES = Set.of("mirroring", "stopping");
+
+    /** Reads what the files list or own. Throws LograftException if the user may not describe something of that. */
+    ClusterSnapshot readFor(Declarations files) {
+        ClusterDescription cluster = admin.describeCluster();
+        OwnedNames owned = files.owned();
+        boolean hasAccess = !files.access().isEmpty()
+                || !files.roles().isEmpty()
+                || Stream.of(OwnedNames.Kind.ROLES, OwnedNames.Kind.USERS, OwnedNames.Kind.CLIENT_IDS)
+                        .anyMatch(owned::hasAny);
+        // This comes first, because it brings the broker's metadata up to date.
+        List<AccessEntry> access = hasAccess ? access() : List.of();
+        // Brokers hide quotas from a user who may not read the settings.
+        boolean needsSettings = !files.settings().isEmpty()
+                || owned.hasAny(OwnedNames.Kind.SETTINGS)
+                || (hasAccess && files.has(DeclarationSection.QUOTAS));
+        Set<String> topics =
+                files.topics().stream().map(Declarations.Topic::name).collect(Collectors.toSet());
+        Set<String> queues =
+                files.queues().stream().map(Declarations.Queue::name).collect(Collectors.toSet());
+        boolean ownsTopics = owned.hasAny(OwnedNames.Kind.TOPICS);
+        return new ClusterSnapshot(
+                cluster.metadataVersion(),
+                needsSettings ? settings(cluster) : settingsIfAllowed(cluster),
+                topics(name -> topics.contains(name) || owned.has(OwnedNames.Kind.TOPICS, name)),
+                queues.isEmpty() && !ownsTopics && !owned.hasAny(OwnedNames.Kind.QUEUES)
+                        ? new TreeMap<>()
+                        : queues(name -> ownsTopics || queues.contains(name) || owned.has(OwnedNames.Kind.QUEUES, name)),
+                new SchemaRegistrySnapshotReader(admin.schemas()).readFor(files),
+                access);
+    }
+
+    /** Reads these sections as far as the user may see them. */
+    ClusterSnapshot readAll(Set<DeclarationSection> sections) {
+        ClusterDescription cluster = admin.describeCluster();
+        boolean hasAccess = Stream.of(DeclarationSection.ROLES, DeclarationSection.ACLS, DeclarationSection.QUOTAS)
+                .anyMatch(sections::contains);
+        boolean hasSchemas = sections.contains(DeclarationSection.SUBJECTS)
+                && InternalTopic.SCHEMAS.isReservedIn(cluster.metadataVersion());
+        List<AccessEntry> access = hasAccess ? access() : List.of();
+        return new ClusterSnapshot(
+                cluster.metadataVersion(),
+                sections.contains(DeclarationSection.SETTINGS) ? settings(cluster) : settingsIfAllowed(cluster),
+                sections.contains(DeclarationSection.TOPICS) ? topicsWithVisibleSettings() : new TreeMap<>(),
+                sections.contains(DeclarationSection.QUEUES) ? queues(_ -> true) : new TreeMap<>(),
+                hasSchemas ? new SchemaRegistrySnapshotReader(admin.schemas()).readAll() : SchemaRegistryImage.EMPTY,
+                access);
+    }
+
+    private List<AccessEntry> access() {
+        return admin.access().currentEntries().stream()
+                .filter(entry -> DeclarationSection.of(entry).isPresent())
+                .toList();
+    }
+
+    /** The settings only make a plan more exact, by the defaults that topics and queues inherit. */
+    private ClusterSnapshot.Settings settingsIfAllowed(ClusterDescription cluster) {
+        try {
+            return settings(cluster);
+        } catch (LograftException refused) {
+            if (!refused.code().isDenial()) {
+                throw refused;
+            }
+            return ClusterSnapshot.Settings.UNKNOWN;
+        }
+    }
+
+    /** A broker shows only the value that wins, so further brokers are asked for the keys that it overrides. */
+    private ClusterSnapshot.Settings settings(ClusterDescription cluster) {
+        Map<String, String> own = new TreeMap<>();
+        Map<String, String> effective = new TreeMap<>();
+        Set<String> hidden = new TreeSet<>(SettingTable.ofBrokers().keySet());
+        Iterator<Integer> brokers = Stream.concat(
+                        Stream.of(cluster.answeredBy()),
+                        cluster.brokers().stream()
+                                .filter(broker -> !broker.isFenced())
+                                .map(ClusterDescription.Broker::id))
+                .distinct()
+                .iterator();
+        while (brokers.hasNext() && !hidden.isEmpty()) {
+            Set<String> overridden = new HashSet<>();
+            for (Operations.Setting shown : admin.operations().brokerSettings(brokers.next())) {
+                String key = shown.name();
+                if (shown.source().equals(OF_ONE_BROKER)) {
+                    overridden.add(key);
+                } else if (hidden.contains(key) && shown.source().equals(OF_ALL_BROKERS)) {
+                    own.put(key, shown.value());
+                } else if (hidden.contains(key) && !shown.value().isEmpty()) {
+                    effective.put(key, SettingTable.ofBrokers().get(key).plainIfUnderstood(shown.value()));
+                }
+            }
+            hidden.retainAll(overridden);
+        }
+        effective.putAll(own);
+        addDefaultsInHours(effective, hidden);
+        return new ClusterSnapshot.Settings(own, effective, hidden);
+    }
+
+    /** A broker whose file has only {@code log.retention.hours} shows no value for {@code log.retention.ms}. */
+    private static void addDefaultsInHours(Map<String, String> effective, Set<String> hidden) {
+        SettingTable.ofBrokers().forEach((key, setting) -> {
+            String hours = effective.get(setting.keys().hours());
+            if (hours != null && !hidden.contains(key)) {
+                long count = Long.parseLong(hours);
+                effective.putIfAbsent(
+                        key, Long.toString(count < 0 ? -1 : Duration.ofHours(count).toMillis()));
+            }
+        });
+    }
+
+    /** Reads all visible topics. The sources of the settings take a call for each topic, so only some get them. */
+    private SortedMap<String, ClusterSnapshot.Topic> topics(Predicate<String> needsSources) {
+        SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
+        for (TopicDescription topic : admin.describeTopics(List.of())) {
+            (needsSources.test(topic.name()) && !topic.isInternal()
+                            ? withSources(topic)
+                            : Optional.of(topic(topic, Optional.empty(), topic.configs(), topic.configs())))
+                    .ifPresent(found -> topics.put(found.name(), found));
+        }
+        return topics;
+    }
+
+    /** Every topic has some settings, so one without any is a topic whose settings the user may not read. */
+    private SortedMap<String, ClusterSnapshot.Topic> topicsWithVisibleSettings() {
+        SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
+        admin.describeTopics(List.of()).stream()
+                .filter(topic -> !topic.isInternal() && !topic.configs().isEmpty())
+                .flatMap(topic -> withSources(topic).stream())
+                .forEach(topic -> topics.put(topic.name(), topic));
+        return topics;
+    }
+
+    /** Returns empty if the topic was deleted a moment ago. */
+    private Optional<ClusterSnapshot.Topic> withSources(TopicDescription topic) {
+        return unless(ErrorCode.UNKNOWN_TOPIC, () -> admin.operations().topicSettings(topic.name()))
+                .map(settings -> {
+                    Map<String, String> own = new TreeMap<>();
+                    Map<String, String> effective = new TreeMap<>();
+                    for (Operations.Setting setting : settings) {
+                        effective.put(setting.name(), setting.value());
+                        if (setting.source().equals(OF_TOPIC)) {
+                            own.put(setting.name(), setting.value());
+                        }
+                    }
+                    Optional<String> mirror = Optional.ofNullable(effective.get("mirror.state"))
+                            .filter(COPYING_STATES::contains)
+                            .map(_ -> effective.getOrDefault("mirror.name", ""));
+                    return topic(topic, mirror, own, effective);
+                });
+    }
+
+    private static ClusterSnapshot.Topic topic(
+            TopicDescription topic, Optional<String> mirror, Map<String, String> own, Map<String, String> effective) {
+        return new ClusterSnapshot.Topic(
+                topic.name(),
+                topic.id(),
+                topic.partitions().size(),
+                replicaCount(topic),
+                topic.isInternal(),
+                mirror,
+                own,
+                effective);
+    }
+
+    /** Returns the greatest number of replicas that a partition has once its reassignment has ended. */
+    static int replicaCount(TopicDescription topic) {
+        return topic.partitions().stream()
+                .mapToInt(partition -> partition.settledReplicas().size())
+                .max()
+                .orElse(0);
+    }
+
+    private SortedMap<String, ClusterSnapshot.Queue> queues(Predicate<String> isNeeded) {
+        SortedMap<String, ClusterSnapshot.Queue> queues = new TreeMap<>();
+        admin.queues().list().stream()
+                .map(GroupListing::groupId)
+                .filter(isNeeded)
+                .flatMap(name -> unless(ErrorCode.UNKNOWN_GROUP, () -> admin.queues().describe(name)).stream())
+                .forEach(queue -> queues.put(
+                        queue.name(),
+                        new ClusterSnapshot.Queue(
+                                queue.name(),
+                                queue.topics(),
+                                queue.settings(),
+                                queue.workers().size())));
+        return queues;
+    }
+
+    /** Returns the result of a call, or empty if it fails with the code that means "does not exist". */
+    static <T> Optional<T> unless(ErrorCode absent, Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (LograftException refused) {
+            if (refused.code() != absent) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.lograft.cli.apply;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import io.lograft.cli.apply.model.Declarations;
+import java.util.Deque;
+import io.lograft.model.ErrorCode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import io.lograft.client.LograftException;
+import java.util.Map;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.broker.schema.registry.SchemaId;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryRecord;
+import io.lograft.model.SchemaVersion;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.lograft.broker.schema.registry.SubjectAndVersion;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.SubjectSettings;
+
+/** Copies a part of the schema registry into an image, on which the planner can try its changes. Used for one read. */
+final class SchemaRegistrySnapshotReader {
+    private static final SubjectName DEFAULTS_OF_ALL = SubjectName.parse(":.__GLOBAL:");
+
+    private final SchemaAdmin schemas;
+    private final Map<SchemaId, SchemaRegistryRecord.Schema> byId = new HashMap<>();
+    private final List<SchemaRegistryRecord> records = new ArrayList<>();
+    private final Set<SubjectName> seen = new HashSet<>();
+    private final Deque<SubjectName> unread = new ArrayDeque<>();
+
+    SchemaRegistrySnapshotReader(SchemaAdmin schemas) {
+        this.schemas = schemas;
+    }
+
+    /** Reads the subjects that the files list or refer to. For pruning it needs the references of all others too. */
+    SchemaRegistryImage readFor(Declarations files) {
+        for (Declarations.Subject subject : files.subjects()) {
+            want(subject.name());
+            subject.versions().stream()
+                    .flatMap(version -> version.references().stream())
+                    .forEach(reference ->
+                            want(SubjectName.parse(reference.subject(), subject.name().context())));
+        }
+        if (files.owned().hasAny(OwnedNames.Kind.SUBJECTS)) {
+            wantAll();
+        }
+        return read();
+    }
+
+    SchemaRegistryImage readAll() {
+        want(SubjectName.parse(""));
+        wantAll();
+        return read();
+    }
+
+    private void wantAll() {
+        schemas.subjects(SchemaAdmin.Listing.LIVE).forEach(latest -> want(SubjectName.parse(latest.subject())));
+    }
+
+    private void want(SubjectName subject) {
+        Stream.of(DEFAULTS_OF_ALL, subject.wholeContext(), subject).filter(seen::add).forEach(unread::add);
+    }
+
+    private SchemaRegistryImage read() {
+        while (!unread.isEmpty()) {
+            SubjectName subject = unread.removeFirst();
+            try {
+                Map<String, String> config = schemas.config(subject.toString()).own();
+                records.add(new SchemaRegistryRecord.Config(subject, config));
+                if (!subject.isContext() && !config.containsKey(SubjectSettings.ALIAS)) {
+                    readVersions(subject);
+                }
+            } catch (LograftException refused) {
+                throw new LograftException(
+                        refused.code(), "cannot read " + subject.title() + ": " + refused.reason(), refused);
+            }
+        }
+        List<SchemaRegistryRecord> all = new ArrayList<>(byId.values());
+        // New schemas must get ids that the copy does not have yet.
+        byId.keySet().stream()
+                .sorted(Comparator.comparingInt(SchemaId::number))
+                .forEach(id -> all.add(new SchemaRegistryRecord.HighestId(id)));
+        all.addAll(records);
+        return SchemaRegistryImage.EMPTY.apply(all);
+    }
+
+    /** Deleted versions count too, because their numbers are not given again. */
+    private void readVersions(SubjectName subject) {
+        String name = subject.toString();
+        for (SchemaVersion listed : ClusterSnapshotReader.unless(
+                        ErrorCode.UNKNOWN_SCHEMA, () -> schemas.versions(name, SchemaAdmin.Listing.WITH_DELETED))
+                .orElse(List.of())) {
+            SchemaRegistryRecord.Version version = new SchemaRegistryRecord.Version(
+                    new SubjectAndVersion(subject, listed.version()), listed.id(), listed.isDeleted());
+            records.add(version);
+            SchemaRegistryRecord.Schema schema = byId.computeIfAbsent(
+                    version.id(),
+                    id -> new SchemaRegistryRecord.Schema(
+                            id, listed.guid(), schemas.version(name, listed.version()).definition(), ""));
+            if (!listed.isDeleted()) {
+                SchemaRegistryImage.referredBy(schema).forEach(referred -> want(referred.subject()));
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.lograft.cli.apply.file;
+
+import io.lograft.model.Amount;
+import java.nio.charset.CharacterCodingException;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.model.ErrorCode;
+import io.lograft.cli.FileErrorMessages;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import io.lograft.model.TextEncoding;
+
+/** Reads the files, folders and the standard input that the command line of {@code apply} names. */
+public final class DeclarationFileReader {
+    private static final int BYTES_MAX = 128 << 20;
+    private static final Pattern FILE_NAME = Pattern.compile("(?i)[^.].*\\.(ya?ml|json)");
+
+    private DeclarationFileReader() {}
+
+    /** Returns what the files ask for. Throws CliFailure if one cannot be read or has a mistake, or if all are empty. */
+    public static Declarations read(List<String> arguments, InputStream standardInput) throws IOException {
+        DeclarationParser parser = new DeclarationParser();
+        for (String argument : arguments) {
+            if (argument.equals("-")) {
+                parser.add("standard input", Path.of(""), text("standard input", standardInput));
+                continue;
+            }
+            for (Path file : filesOf(Path.of(argument))) {
+                try (InputStream in = Files.newInputStream(file)) {
+                    parser.add(file.toString(), file.toAbsolutePath().getParent(), text(file.toString(), in));
+                }
+            }
+        }
+        Declarations declarations = parser.declarations();
+        // The program that feeds a pipe may have failed, and that must not look like a cluster without a difference.
+        if (declarations.sections().isEmpty()) {
+            throw new CliFailure(ErrorCode.INVALID_CONFIG.name(), "nothing is declared in " + Amount.some(arguments));
+        }
+        return declarations;
+    }
+
+    /** Subfolders are left out, so they can hold schemas whose names end with {@code .json}. */
+    private static List<Path> filesOf(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return List.of(path);
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(file -> FILE_NAME.matcher(file.getFileName().toString()).matches())
+                    .filter(file -> !Files.isDirectory(file))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static String text(String file, InputStream in) {
+        try {
+            return text(in);
+        } catch (IOException unreadable) {
+            throw new CliFailure("INPUT", "cannot read " + file + ": " + FileErrorMessages.text(unreadable));
+        }
+    }
+
+    /** Decodes UTF-8 or UTF-16, with or without a byte order mark. */
+    static String text(InputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("it has more than " + BYTES_MAX + " bytes");
+        }
+        try {
+            return TextEncoding.decode(bytes);
+        } catch (CharacterCodingException notText) {
+            String lenient = new String(bytes, StandardCharsets.UTF_8);
+            long line = lenient.substring(0, lenient.indexOf('\uFFFD') + 1).lines().count();
+            throw new IOException("line " + Math.max(1, line) + " is not valid text; save the file as UTF-8", notText);
+        }
+    }
+}

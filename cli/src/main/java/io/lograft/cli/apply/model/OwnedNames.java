@@ -1,0 +1,72 @@
+package io.lograft.cli.apply.model;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import java.util.List;
+import java.util.Map;
+import io.lograft.access.Names;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import io.lograft.access.StoredPassword;
+
+/**
+ * The names for which the files are complete, so that {@code --prune} may remove what they do not list. A pattern is a
+ * name, or a prefix that ends with {@code *}.
+ */
+public record OwnedNames(Map<Kind, List<String>> patterns) {
+    /** The keys below {@code owns}. */
+    public enum Kind {
+        SETTINGS("settings"),
+        TOPICS("topics"),
+        QUEUES("queues"),
+        SUBJECTS("subjects"),
+        ROLES("roles"),
+        USERS("users"),
+        CLIENT_IDS("clientIds");
+
+        private final String word;
+
+        Kind(String word) {
+            this.word = word;
+        }
+
+        public String word() {
+            return word;
+        }
+    }
+
+    public OwnedNames {
+        patterns = Map.copyOf(patterns);
+    }
+
+    public boolean hasAny(Kind kind) {
+        return !patterns.getOrDefault(kind, List.of()).isEmpty();
+    }
+
+    public boolean has(Kind kind, String name) {
+        return patterns.getOrDefault(kind, List.of()).stream()
+                .anyMatch(pattern -> pattern.endsWith(Names.ANY)
+                        ? name.startsWith(pattern.substring(0, pattern.length() - 1))
+                        : name.equals(pattern));
+    }
+
+    /**
+     * Returns whether the entry belongs to an owned role, user or client id. An ACL belongs to its principal, and not to
+     * its resource. A quota belongs to its user if it has one.
+     */
+    public boolean has(AccessEntry entry) {
+        return switch (entry) {
+            case RoleMember member -> has(Kind.ROLES, member.role());
+            case AccessRule rule ->
+                rule.principal().startsWith(Names.ROLE)
+                        ? has(Kind.ROLES, rule.principal().substring(Names.ROLE.length()))
+                        : rule.principal().startsWith(Names.USER) && has(Kind.USERS, Names.user(rule.principal()));
+            case Quota quota ->
+                quota.owner().user().isEmpty()
+                        ? has(Kind.CLIENT_IDS, quota.owner().clientId())
+                        : has(Kind.USERS, quota.owner().user());
+            case StoredPassword _, BlockedUser _ -> false;
+        };
+    }
+}

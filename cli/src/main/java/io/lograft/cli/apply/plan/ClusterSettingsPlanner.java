@@ -1,0 +1,88 @@
+package io.lograft.cli.apply.plan;
+
+import java.util.ArrayList;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.cli.apply.model.DeclaredSettings;
+import io.lograft.metadata.control.DynamicSettings;
+import java.util.List;
+import java.util.Optional;
+import io.lograft.cli.apply.model.OwnedNames;
+import java.util.function.Predicate;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
+import java.util.TreeSet;
+
+/**
+ * Plans the settings of all brokers, in up to two steps around those of the topics.
+ *
+ * <p>A topic policy changes in the later step. The brokers validate the topics' steps under the policy that they have,
+ * so a policy that changed first could refuse a step half way through the run.
+ */
+record ClusterSettingsPlanner(Declarations files, ClusterSnapshot cluster, ApplyPlanBuilder plan) {
+    /** Adds the steps, and returns the whole change. */
+    SettingsDifference addSteps() {
+        SettingsDifference all = SettingsDifference.toReach(
+                        DeclaredSettings.CLUSTER,
+                        Declarations.plain(files.settings()),
+                        cluster.settings().own())
+                .removing(pruned());
+        all.set().keySet().forEach(this::check);
+        Predicate<String> isRestricting =
+                key -> TopicPolicySettingTable.has(key) || !losses(all, key).isEmpty();
+        add(ApplyPlanBuilder.Phase.HARMLESS_SETTINGS, all.only(isRestricting.negate()));
+        add(ApplyPlanBuilder.Phase.RESTRICTING_SETTINGS, all.only(isRestricting));
+        return all;
+    }
+
+    private List<String> pruned() {
+        List<String> keys = new ArrayList<>();
+        for (String key : new TreeSet<>(cluster.settings().own().keySet())) {
+            if (files.has(DeclarationSection.SETTINGS)
+                    && files.owned().has(OwnedNames.Kind.SETTINGS, key)
+                    && !files.settings().containsKey(key)
+                    && DeclaredSettings.CLUSTER.isDeclarable(key)
+                    && plan.mayPrune("setting " + key)) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    private void check(String key) {
+        Declarations.Value value = files.settings().get(key);
+        DynamicSettings.refusal(SettingsOwner.Kind.ALL_BROKERS, key, value.plain(), cluster.metadataVersion())
+                .ifPresent(refusal -> {
+                    throw value.position().refusal(refusal.error(), refusal.message());
+                });
+        if (cluster.settings().hidden().contains(key)) {
+            plan.note("every live broker has its own " + key + ", so the value for all brokers has no effect, cannot"
+                    + " be read, and is set in each run; lograft broker config ID --remove " + key + " ends that");
+        }
+    }
+
+    private List<String> losses(SettingsDifference difference, String key) {
+        return RecordLossRules.ofDefault(
+                SettingTable.ofBrokers().get(key),
+                Optional.ofNullable(cluster.settings().effective().get(key)),
+                Optional.ofNullable(difference.set().get(key)));
+    }
+
+    private void add(ApplyPlanBuilder.Phase phase, SettingsDifference part) {
+        if (part.isEmpty()) {
+            return;
+        }
+        ApplyStep step = ApplyStep.of(
+                        new ApplyChange.AlterSettings(part.set(), part.remove()), "change the settings of all brokers")
+                .withDetails(part.details(cluster.settings().effective()))
+                .withLosses(part.keys().flatMap(key -> losses(part, key).stream()).toList())
+                .withWarnings(part.unitWarnings());
+        plan.add(
+                phase,
+                part.set().isEmpty()
+                        ? step
+                        : step.at(files.settings().get(part.set().firstKey()).position()));
+    }
+}

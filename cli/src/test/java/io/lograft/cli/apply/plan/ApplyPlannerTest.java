@@ -1,0 +1,234 @@
+package io.lograft.cli.apply.plan;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.lograft.cli.apply.model.DeclarationSection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import io.lograft.access.Operation;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.access.RoleMember;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.lograft.broker.text.TerminalEscaper;
+import org.junit.jupiter.api.Test;
+import io.lograft.model.TopicId;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Single plans: what they refuse, what they keep, and what they warn of. */
+class ApplyPlannerTest {
+    private static final String INT = "'\"int\"'";
+    private static final String STRING = "'\"string\"'";
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            retention.ms: 7d                               | retention.ms: 1d                         | records older than 1d
+            retention.ms: -1                               | retention.ms: 365d                       | records older than 365d
+            retention.ms: 30d                              |                                          | records older than 7d
+            retention.ms: 1d                               | retention.ms: -1                         |
+            retention.ms: 1d                               |                                          |
+                                                           | retention.bytes: 1GB                     | a partition's oldest records beyond 1GB
+                                                           | cleanup.policy: compact                  | all but the newest record of each key
+            cleanup.policy: compact                        |                                          | records older than 7d
+            cleanup.policy: compact                        | cleanup.policy: compact, retention.ms: 1 |
+            cleanup.policy: compact                        | cleanup.policy: compact, delete.retention.ms: 1h | tombstones older than 1h
+            remote.storage.enable: true                    | remote.storage.enable: false, remote.log.delete.on.disable: true | the records that are only in remote storage
+            """)
+    void aChangeOfATopicNamesWhatItCanDelete(String before, String after, String loss) {
+        String file = "topics: [{name: t, config: {%s}}]";
+        ApplyPlan plan = ModelCluster.of(file.formatted(Objects.toString(before, "")))
+                .plan(file.formatted(Objects.toString(after, "")), PruneMode.ALL);
+        assertThat(plan.steps()).hasSize(1);
+        assertThat(plan.steps().getFirst().losses())
+                .isEqualTo(Stream.ofNullable(loss).toList());
+    }
+
+    @Test
+    void aLowerDefaultWaitsUntilTheTopicsHaveTheirOwnValues() {
+        List<ApplyStep> steps = ModelCluster.of("topics: [{name: t}]")
+                .plan(
+                        "{settings: {log.retention.ms: 1h}, topics: [{name: t, config: {retention.ms: 7d}}]}",
+                        PruneMode.NOTHING)
+                .steps();
+        assertThat(steps).hasSize(2);
+        assertThat(steps.getFirst().details()).containsExactly("retention.ms: 7d, no longer inherited");
+        assertThat(steps.getLast().losses())
+                .containsExactly("records older than 1h, in each topic without its own retention.ms");
+    }
+
+    @Test
+    void aTopicDoesNotInheritADefaultThatTheSameRunRemoves() {
+        ModelCluster cluster =
+                ModelCluster.of("{settings: {log.retention.ms: 1h}, topics: [{name: t, config: {retention.ms: 7d}}]}");
+        assertThat(cluster.plan("{owns: {settings: '*'}, settings: {}, topics: [{name: t}]}", PruneMode.ALL)
+                        .steps())
+                .extracting(ApplyStep::change)
+                .containsExactly(
+                        new ApplyChange.AlterSettings(Map.of("log.retention.ms", "-1"), Set.of()),
+                        new ApplyChange.AlterTopic("t", Map.of(), Set.of("retention.ms")),
+                        new ApplyChange.AlterSettings(Map.of(), Set.of("log.retention.ms")));
+    }
+
+    @Test
+    void valuesAreComparedByTheirMeaning() {
+        ModelCluster cluster = ModelCluster.of(
+                "topics: [{name: t, config: {retention.ms: 604800000, cleanup.policy: 'compact,delete'}}]");
+        String same = "topics: [{name: t, config: {retention.ms: 7d, cleanup.policy: [Delete, compact]}}]";
+        assertThat(cluster.plan(same, PruneMode.ALL).steps()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            topics: [{name: t, partitions: 2}]                          | topic t has 3 partitions, and cannot get fewer
+            topics: [{name: t, partitions: 9}]                          | topic.policy.partitions.max=8 does not allow 9 partitions
+            topics: [{name: t, replicas: 1}]                            | topic t has 3 replicas
+            queues: [{name: q, topics: [missing]}]                      | reads topic missing
+            {topics: [{name: dlq.q}], queues: [{name: q, topics: [t]}]} | topic dlq.q takes no dead letters
+            queues: [{name: q, topics: [t], config: {share.retry.backoff.ms: 8d}}] | longer than the retention.ms of topic t
+            subjects: [{name: s, schema: 'record'}]                     | the schema is invalid
+            subjects: [{name: s, config: {compatibility: SOME}}]        | must be one of
+            subjects: [{name: s, versions: [{schema: '"int"'}, {schema: '"string"'}]}] | incompatible
+            subjects: [{name: s, schema: '"int"', references: [{name: s, subject: s}]}] | lead back to it
+            subjects: [{name: s, schema: '"int"', references: [{name: o, subject: o, index: 1}]}] | no index 1
+            """)
+    void whatTheClusterWouldRefuseIsFoundInAdvance(String file, String cause) {
+        ModelCluster cluster =
+                ModelCluster.of("{settings: {topic.policy.partitions.max: 8}, topics: [{name: t, partitions: 3}]}");
+        assertThatThrownBy(() -> cluster.plan("\n" + file, PruneMode.NOTHING))
+                .isInstanceOf(CliFailure.class)
+                .hasMessageStartingWith("f.yaml:2: ")
+                .hasMessageContaining(cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "settings: {topic.policy.partitions.max: 8}",
+                "topics: [{name: t, config: {flush.mode: quorum}}]",
+                "acls: [{principal: ann, allow: read, resources: t, host: 10.0.0.0/8}]",
+                "acls: [{principal: ann, allow: write, resources: 'subject:s'}]"
+            })
+    void anOlderClusterRefusesWhatItLacks(String file) {
+        ModelCluster cluster = new ModelCluster();
+        cluster.metadataVersion = 5;
+        assertThatThrownBy(() -> cluster.plan(file, PruneMode.NOTHING))
+                .hasMessageStartingWith("f.yaml:1: ")
+                .hasMessageContaining("metadata upgrade");
+    }
+
+    @Test
+    void pruningKeepsTopicsThatSomethingElseNeeds() {
+        ModelCluster cluster = ModelCluster.of("""
+                topics: [{name: unused}, {name: read}, {name: t-replaced-0123abcd-1}]
+                queues: [{name: q, topics: [read]}]
+                """);
+        cluster.topics.put("copy", topic("copy", false, Optional.of("standby")));
+        cluster.topics.put("__schemas", topic("__schemas", true, Optional.empty()));
+        cluster.apply("{owns: {topics: ['*']}, topics: []}", PruneMode.ALL);
+        assertThat(cluster.topics).containsOnlyKeys("read", "dlq.q", "copy", "__schemas", "t-replaced-0123abcd-1");
+        assertThatThrownBy(() -> cluster.plan("topics: [{name: copy, partitions: 2}]", PruneMode.NOTHING))
+                .hasMessageContaining("mirror standby copies it");
+        assertThatThrownBy(() -> cluster.plan("topics: [{name: __schemas}]", PruneMode.NOTHING))
+                .hasMessageContaining("is internal");
+    }
+
+    private static ClusterSnapshot.Topic topic(String name, boolean isInternal, Optional<String> mirror) {
+        return new ClusterSnapshot.Topic(name, new TopicId(2, 2), 1, 3, isInternal, mirror, Map.of(), Map.of());
+    }
+
+    @Test
+    void aSectionThatNoFileHasIsNotPruned() {
+        ModelCluster cluster = ModelCluster.of(
+                "{topics: [{name: t}], acls: [{principal: 'Role:r', deny: read, resources: t}]}");
+        assertThat(cluster.plan("{owns: {topics: '*', roles: '*'}, roles: []}", PruneMode.ALL)
+                        .steps())
+                .isEmpty();
+    }
+
+    @Test
+    void aMemberThatIsKeptIsNamed() {
+        ApplyPlan plan = ModelCluster.of("roles: [{name: r, members: [ann, bob]}]")
+                .plan("roles: [{name: r, members: [ann]}]", PruneMode.ALL);
+        assertThat(plan.steps()).isEmpty();
+        assertThat(plan.notes()).anyMatch(note -> note.contains("bob") && note.contains("'owns'"));
+    }
+
+    @Test
+    void rightsChangeInOneStepAfterAllOthers() {
+        ApplyPlan plan = ModelCluster.of("{topics: [{name: old}], roles: [{name: admin, members: [ann]}]}")
+                .plan("""
+                        owns: {topics: '*', roles: '*'}
+                        roles: [{name: admin, members: [bob]}]
+                        topics: [{name: new}]
+                        settings: {log.retention.ms: 1d}
+                        """, PruneMode.ALL);
+        assertThat(plan.steps()).hasSize(4);
+        assertThat(plan.steps().getLast().change())
+                .isEqualTo(new ApplyChange.AlterAccess(
+                        List.of(new RoleMember("admin", "bob")), List.of(new RoleMember("admin", "ann"))));
+    }
+
+    @Test
+    void aSubjectIsKeptWhileAnotherRefersToIt() {
+        ModelCluster cluster = ModelCluster.of("""
+                subjects:
+                  - {name: a, schema: '{"type":"fixed","name":"A","size":1}'}
+                  - {name: b, schema: '["null","A"]', references: [{name: A, subject: a}]}
+                """);
+        assertThat(cluster.plan("{owns: {subjects: a}, subjects: []}", PruneMode.ALL).steps())
+                .isEmpty();
+        assertThat(cluster.plan("{owns: {subjects: [a, b]}, subjects: []}", PruneMode.ALL)
+                        .steps())
+                .extracting(step -> step.change().name())
+                .containsExactly("b", "a");
+    }
+
+    @Test
+    void aHistoryWithAGapAndAnIncompatibleVersionCanBeRebuiltInARepeatedRun() {
+        ModelCluster source = ModelCluster.of("""
+                subjects:
+                  - {name: a, config: {compatibility: NONE}, versions: [{schema: '"long"'}, {schema: %s}, {schema: %s}]}
+                  - {name: b, schema: %s, references: [{name: a, subject: a, version: 3}]}
+                """.formatted(INT, STRING, INT));
+        source.deleteVersion("a", 1);
+        source.apply("subjects: [{name: a, config: {mode: READONLY}}, {name: ':.:', config: {mode: READONLY}}]", PruneMode.ALL);
+        String export = source.export();
+        assertThat(export).contains("compatibility: NONE", "index: 2", "mode: READONLY");
+        ModelCluster target = new ModelCluster();
+        for (ApplyStep step : target.plan(export, PruneMode.NOTHING).steps()) {
+            target.execute(step);
+            assertThat(target.copy().apply(export, PruneMode.NOTHING).export()).isEqualTo(export);
+        }
+    }
+
+    @Test
+    void unusualEntriesAreExportedExactlyOrNamed() {
+        ModelCluster cluster = new ModelCluster();
+        List<AccessEntry> usable = List.of(
+                new AccessRule("User:CN=a, O=b", "::1", Operation.READ, Resource.group("star*"), false, false),
+                new AccessRule("User:*", "*", Operation.READ, Resource.group("*"), true, true),
+                new AccessRule("Role:r", "*", Operation.ALTER, new Resource(Resource.Type.CLUSTER, "*"), false, false),
+                new RoleMember("no", "role:x"),
+                new RoleMember("no", "a\u202eb # c"),
+                new Quota(new Quota.Owner("group:x", "~"), Quota.Kind.REQUEST_PERCENTAGE, 0.25));
+        usable.forEach(entry -> cluster.access.put(entry.key(), entry));
+        AccessRule useless = new AccessRule("Team:a", "*", Operation.READ, Resource.topic("t"), false, false);
+        cluster.access.put(useless.key(), useless);
+        assertThat(ModelCluster.of(TerminalEscaper.escapeLines(cluster.export())).access.values())
+                .containsExactlyInAnyOrderElementsOf(usable);
+        assertThat(ClusterExporter.export(cluster.snapshot(), Set.of(DeclarationSection.ACLS))
+                        .omissions())
+                .singleElement()
+                .asString()
+                .contains("Team:a");
+    }
+}
