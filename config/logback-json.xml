@@ -20,6 +20,8 @@
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <logger name="org.apache.hc" level="WARN"/>
+  <logger name="software.amazon" level="WARN"/>
   <logger name="com.azure" level="OFF"/>
   <root level="INFO">
     <appender-ref ref="files"/>

@@ -53,12 +53,7 @@ class KeycloakTest {
             keycloak.start(Files.readString(EXAMPLE.resolve("shop-realm.json"))
                     .replace("https://localhost:7402", console)
                     .replace("\"accessTokenLifespan\": 300", "\"accessTokenLifespan\": 15"));
-            for (String topic : List.of("billing-invoices", "shipping-parcels")) {
-                String team = topic.substring(0, topic.indexOf('-'));
-                admin.runs("topic create " + topic);
-                admin.runs("security grant Role:" + team + " all topic:" + team + "-*");
-                admin.runs("security role add " + team + " Group:/" + team);
-            }
+            admin.runs("apply", EXAMPLE.resolve("teams.yaml").toString());
 
             assertThat(topicsOfApplication(security, issuer + "/protocol/openid-connect/token"))
                     .containsExactly("billing-invoices");
