@@ -174,7 +174,8 @@ public final class S3Store implements CloudObjectStore {
                 .startAfter(afterKey.isEmpty() ? null : bucket.prefix() + afterKey)
                 .maxKeys(KEYS_MAX);
         String subject = prefix.isEmpty() ? "the objects" : prefix;
-        // S3 may return an empty page before the end, for example after many deletions.
+        List<Listed> found = new ArrayList<>();
+        // S3 may return a short or empty page before the end, for example after many deletions.
         for (String token = ""; ; ) {
             ListObjectsV2Response page = call(
                     Action.LIST,
@@ -186,9 +187,9 @@ public final class S3Store implements CloudObjectStore {
             if (page.isTruncated() == null || !page.contents().stream().allMatch(object -> isIn(folder, object))) {
                 throw unavailable(Action.LIST, subject, S3Failures.notS3(bucket));
             }
-            List<Listed> found = objectsOf(page);
-            if (!found.isEmpty() || !page.isTruncated()) {
-                return found;
+            found.addAll(objectsOf(page));
+            if (found.size() >= KEYS_MAX || !page.isTruncated()) {
+                return List.copyOf(found.subList(0, Math.min(found.size(), KEYS_MAX)));
             }
             if (page.nextContinuationToken() == null || token.equals(page.nextContinuationToken())) {
                 throw unavailable(Action.LIST, subject, CloudFailureText.NO_CONTINUATION);

@@ -27,8 +27,8 @@ public interface ObjectStore extends AutoCloseable {
     byte[] get(String key, long position, int sizeBytes) throws ObjectStoreException;
 
     /**
-     * The first objects whose keys begin with the prefix and sort after a key, ascending. An empty list is the end. A
-     * listing that continues another may lack the objects that were stored since the first one began.
+     * The first objects whose keys begin with the prefix and sort after a key, ascending. A list of fewer than {@link #KEYS_MAX}
+     * is the end. A listing that continues another may lack the objects that were stored since the first one began.
      *
      * @param prefix empty, or ends with a slash
      * @param afterKey empty to begin with the first

@@ -114,12 +114,18 @@ final class S3StoreTest {
     }
 
     @Test
-    void aListingContinuesBeyondPagesWithoutObjects() throws ObjectStoreException {
+    void aListingContinuesBeyondShortAndEmptyPages() throws ObjectStoreException {
         stub.answers(200, page(true, "<NextContinuationToken>one</NextContinuationToken>"));
-        stub.answers(200, page(true, "<NextContinuationToken>two</NextContinuationToken>" + entry("logs/t/folder/")));
+        stub.answers(
+                200,
+                page(
+                        true,
+                        "<NextContinuationToken>two</NextContinuationToken>" + entry("logs/t/b")
+                                + entry("logs/t/folder/")));
         stub.answers(200, page(false, entry("logs/t/z")));
 
-        assertThat(store().list("t/", "t/a")).containsExactly(new ObjectStore.Listed("t/z", 3));
+        assertThat(store().list("t/", "t/a"))
+                .containsExactly(new ObjectStore.Listed("t/b", 3), new ObjectStore.Listed("t/z", 3));
 
         assertThat(stub.requests.get(0).line()).contains("prefix=logs%2Ft%2F", "start-after=logs%2Ft%2Fa");
         assertThat(stub.requests.get(2).line()).contains("continuation-token=two");
