@@ -24,7 +24,9 @@ final class AzureNamespaceGuard {
         FLAT,
         HIERARCHICAL,
         /** The account does not tell, or not to these credentials. */
-        UNDISCLOSED
+        UNDISCLOSED,
+        /** It has not told, and a listing had a folder. */
+        SHOWS_FOLDERS
     }
 
     private final AzureContainerCaller caller;
@@ -44,6 +46,12 @@ final class AzureNamespaceGuard {
         }
         if (namespace == Namespace.HIERARCHICAL) {
             throw caller.unavailable(intended, REFUSAL);
+        }
+        if (namespace == Namespace.SHOWS_FOLDERS) {
+            throw caller.unavailable(
+                    intended,
+                    "a listing had a folder, so it seems that " + REFUSAL + ". If another program has only marked"
+                            + " folders, delete those blobs or give the role on the whole account, and restart");
         }
     }
 
@@ -72,8 +80,8 @@ final class AzureNamespaceGuard {
     /** Fails a listing that has a folder, unless the account is known to be flat. There, tools only mark folders. */
     void requireFlatDespiteFolder(BlobCall listing) throws ObjectStoreException {
         if (namespace != Namespace.FLAT) {
-            namespace = Namespace.HIERARCHICAL;
-            throw caller.unavailable(listing, REFUSAL);
+            namespace = Namespace.SHOWS_FOLDERS;
+            requireFlat(listing);
         }
     }
 }

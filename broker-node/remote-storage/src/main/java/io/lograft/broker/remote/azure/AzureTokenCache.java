@@ -4,6 +4,8 @@ import io.lograft.broker.remote.cloud.CloudFailureText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +25,10 @@ final class AzureTokenCache implements AzureCredentialSource {
 
     private final AzureTokenClient client;
     private final InstantSource clock;
+    private final Lock renewal = new ReentrantLock();
 
     /** Null until the issuer has answered with one. */
-    private AzureTokenClient.AccessToken token;
+    private volatile AzureTokenClient.AccessToken token;
 
     /** Why the last request brought no valid token. */
     private String failure = "";
@@ -38,14 +41,25 @@ final class AzureTokenCache implements AzureCredentialSource {
     }
 
     @Override
-    public synchronized AzureCredential resolve() throws AzureCredentialException {
-        if (isRenewalDue(clock.instant())) {
-            renew();
+    public AzureCredential resolve() throws AzureCredentialException {
+        if (!renewal.tryLock()) {
+            // An issuer that hangs must hold up only the thread that asks it.
+            if (isValidAt(clock.instant())) {
+                return token.credential();
+            }
+            renewal.lock();
         }
-        if (!isValidAt(clock.instant())) {
-            throw new AzureCredentialException(failure);
+        try {
+            if (isRenewalDue(clock.instant())) {
+                renew();
+            }
+            if (!isValidAt(clock.instant())) {
+                throw new AzureCredentialException(failure);
+            }
+            return token.credential();
+        } finally {
+            renewal.unlock();
         }
-        return token.credential();
     }
 
     private boolean isRenewalDue(Instant now) {

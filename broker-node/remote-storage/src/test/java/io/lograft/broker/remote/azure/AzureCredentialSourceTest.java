@@ -3,6 +3,7 @@ package io.lograft.broker.remote.azure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import io.lograft.broker.remote.cloud.StubServer;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import java.io.IOException;
@@ -14,6 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -237,5 +243,25 @@ final class AzureCredentialSourceTest {
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("hunter22");
         assertThat(proxy.requests).isEmpty();
+    }
+
+    @Test
+    void aValidTokenServesOthersWhileTheIssuerHangs() throws Exception {
+        AzureCredentialSource source = source("container");
+        issuer.answers(200, lastingAnHour("old"));
+        AzureCredential old = source.resolve();
+        now = now.plusSeconds(3_500);
+        CompletableFuture<HttpExchange> asked = new CompletableFuture<>();
+        issuer.reacts(asked::complete);
+
+        try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+            Future<AzureCredential> renewing = other.submit(source::resolve);
+            HttpExchange unanswered = asked.get(1, TimeUnit.MINUTES);
+
+            assertThat(source.resolve()).isSameAs(old);
+            assertThat(renewing).isNotDone();
+            unanswered.sendResponseHeaders(503, -1);
+            unanswered.close();
+        }
     }
 }
