@@ -6,7 +6,14 @@ import { createServer } from "node:http";
 
 /** `key` is a private JSON Web Key on the curve P-256. */
 export async function startIssuer(url, key) {
-  const issuer = { groups: [], audience: "lograft", lifeSeconds: 600, refusal: "", tokenEndpoint: `${url}/token` };
+  const issuer = {
+    groups: [],
+    audience: "lograft",
+    lifeSeconds: 600,
+    toldSeconds: 600,
+    refusal: "",
+    tokenEndpoint: `${url}/token`,
+  };
   const challenges = new Map();
   const refreshTokens = new Set();
 
@@ -19,7 +26,7 @@ export async function startIssuer(url, key) {
     const refresh_token = randomUUID();
     refreshTokens.add(refresh_token);
     const access_token = `${content}.${sign("sha256", Buffer.from(content), signer).toString("base64url")}`;
-    return { access_token, refresh_token, expires_in: issuer.lifeSeconds };
+    return { access_token, refresh_token, expires_in: issuer.toldSeconds };
   }
 
   /** A code and a refresh token are good for one use. */

@@ -22,7 +22,8 @@ async function signedOn(address) {
 }
 
 test("a user returns to the page that they asked for, and their roles follow the renewed token", async () => {
-  issuer.lifeSeconds = 4;
+  // The tokens last longer than the browser is told, so that none expires on a slow machine.
+  issuer.toldSeconds = 1;
   const { page, sees, open, row, column } = await signedOn("records?topic=orders");
   await sees("Zürich");
   assert.equal(page.url(), `${CONSOLE}/#records?topic=orders`);
@@ -35,6 +36,7 @@ test("a user returns to the page that they asked for, and their roles follow the
   await sees(`Groups: /hostile, ${MARKUP}`);
 
   issuer.refusal = "The account is disabled.";
+  await page.context().clearCookies();
   await page.getByRole("heading", { name: "Sign in" }).waitFor();
   await page.close();
 });

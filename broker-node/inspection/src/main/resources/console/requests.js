@@ -27,9 +27,10 @@ export async function ask(path, params = {}, method = "GET", headers = {}) {
       throw new Error("The broker does not answer.", { cause });
     });
   await renewIfDue();
+  const sentMs = Date.now();
   let answer = await send();
   // The broker has done nothing for an unknown user, so even a change can be repeated.
-  if (answer.status === 401 && (await renewIfLost())) answer = await send();
+  if (answer.status === 401 && (await renewIfLost(sentMs))) answer = await send();
   if (answer.status === 401) dispatchEvent(new Event("unknown-user"));
   if (!answer.ok) throw Object.assign(new Error(await answer.text()), { status: answer.status });
   return answer.json();

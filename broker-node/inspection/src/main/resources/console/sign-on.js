@@ -25,7 +25,9 @@ class Refusal extends Error {}
 
 /** @type {Promise<boolean> | undefined} */
 let renewing;
-let lastRenewalMs = 0;
+let lastRenewal = { endMs: 0, isDone: false };
+/** Kept until the browser has left for the issuer, so that a sign-out that fails can be repeated. @type {string | undefined} */
+let idTokenToSignOut;
 
 /** The broker's settings, or null if it has no single sign-on. @returns {Promise<ConsoleSignOn | null>} */
 export async function issuerSettings() {
@@ -89,9 +91,14 @@ export async function renewIfDue() {
   if ((renewal()?.dueMs ?? Infinity) <= Date.now()) await renew();
 }
 
-/** Renews a session that the broker does not know, as after its restart. Returns whether a request is worth repeating. */
-export async function renewIfLost() {
-  return renewing ?? (Date.now() - lastRenewalMs > RETRY_MS && renew());
+/**
+ * Renews a session that the broker does not know, as after its restart. Returns whether a request is worth repeating.
+ * @param {number} sentMs when that request was sent
+ */
+export async function renewIfLost(sentMs) {
+  if (renewing) return renewing;
+  if (lastRenewal.isDone) return lastRenewal.endMs >= sentMs || renew();
+  return Date.now() - lastRenewal.endMs > RETRY_MS && renew();
 }
 
 /** Keeps all tabs from renewing their sessions. */
@@ -105,14 +112,13 @@ export function forgetSignOn() {
  * @param {() => Promise<unknown>} atBroker
  */
 export async function signOutEverywhere(atBroker) {
-  const hasSignedOn = localStorage.getItem(USER) !== null;
-  const idToken = renewal()?.idToken;
+  if (localStorage.getItem(USER) !== null) idTokenToSignOut = renewal()?.idToken ?? "";
   forgetSignOn();
   await renewing;
   await atBroker();
-  const { settings, endpoints } = hasSignedOn ? await issuer() : {};
+  const { settings, endpoints } = idTokenToSignOut === undefined ? {} : await issuer();
   if (settings && endpoints?.end_session_endpoint) {
-    const hint = idToken ? { id_token_hint: idToken } : undefined;
+    const hint = idTokenToSignOut ? { id_token_hint: idTokenToSignOut } : undefined;
     go(endpoints.end_session_endpoint, { client_id: settings.clientId, post_logout_redirect_uri: home(), ...hint });
   } else {
     location.reload();
@@ -141,9 +147,10 @@ function keep(before, tokens) {
 
 /** A refresh token may be good for one use, so concurrent requests share a renewal. */
 function renew() {
-  renewing ??= renewOnce().finally(() => {
+  renewing ??= renewOnce().then((isDone) => {
     renewing = undefined;
-    lastRenewalMs = Date.now();
+    lastRenewal = { endMs: Date.now(), isDone };
+    return isDone;
   });
   return renewing;
 }
@@ -157,7 +164,10 @@ async function renewOnce() {
     if (!renewal()) return false;
     kept = keep(kept, tokens);
     await beginSession(tokens);
-    return true;
+    if (renewal()) return true;
+    // The user has signed out in another tab meanwhile.
+    await request("api/sign-out", { method: "POST" });
+    return false;
   } catch (failure) {
     console.warn("The session was not renewed.", failure);
     const next = failure instanceof Refusal ? { refreshToken: "" } : { dueMs: Date.now() + RETRY_MS };

@@ -16,6 +16,8 @@ import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.wire.CallHeaders;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +101,31 @@ abstract class TokenGroupCases {
     }
 
     @Test
+    void aNewTokenRenewsASessionWithItsGroupsButNoPasswordRevivesOne() throws Exception {
+        cluster.userWithTopic("renate");
+        String console = "https://" + cluster.brokers.httpAddress(1);
+        Path jar = cluster.root.resolve("cookies-of-renate");
+        Path copy = cluster.root.resolve("copied-cookies");
+        Curl browser = new Curl(console, List.of("--cacert", cluster.files.root() + "/ca.crt"));
+        Curl signIn =
+                browser.with("--cookie", jar.toString(), "--cookie-jar", jar.toString(), "-H", "Origin: " + console);
+
+        signIn.with("--oauth2-bearer", cluster.token("renate", LIFE, "/first"))
+                .post("/api/sign-in", "")
+                .assertIs(200);
+        Files.copy(jar, copy);
+        signIn.with("--oauth2-bearer", cluster.token("renate", LIFE, "/second"))
+                .post("/api/sign-in", "")
+                .assertIs(200);
+        browser.with("--cookie", copy.toString()).get("/api/access").assertIs(200, "[\"/second\"]");
+
+        signIn.with("-H", "Authorization: " + SecureCluster.basic("renate"))
+                .post("/api/sign-in", "")
+                .assertIs(200);
+        browser.with("--cookie", copy.toString()).get("/api/access").assertIs(401);
+    }
+
+    @Test
     void aClientCannotNameItsOwnGroups() throws Exception {
         team("forged", "forged");
         try (Lograft client = cluster.connect(
@@ -113,7 +140,7 @@ abstract class TokenGroupCases {
         team("north", "/north");
         team("south", "/south");
         cluster.put(AccessRule.allow("nora", Operation.READ, "group:compass"));
-        Duration brief = Duration.ofSeconds(8);
+        Duration brief = Duration.ofSeconds(10);
         AtomicReference<String[]> groups = new AtomicReference<>(new String[] {"/north"});
         Map<String, Object> settings = kafkaSettings(() -> cluster.token("nora", brief, groups.get()));
         settings.putAll(Map.of("group.id", "compass", "group.protocol", "consumer", "enable.auto.commit", "false"));

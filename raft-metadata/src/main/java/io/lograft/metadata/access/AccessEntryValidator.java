@@ -103,7 +103,7 @@ public final class AccessEntryValidator {
             case BlockedUser block -> prefixFault(block.user(), Names.USER).or(() -> notAUserFault(block.user()));
             case Quota quota -> quotaFault(quota.owner().user());
             // The voters check a password's salt and keys.
-            case StoredPassword password -> Optional.empty();
+            case StoredPassword password -> notAUserFault(password.user());
         };
     }
 

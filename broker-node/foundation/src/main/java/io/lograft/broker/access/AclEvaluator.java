@@ -149,18 +149,27 @@ public final class AclEvaluator {
      *
      * <p>Nothing tells the broker when that user leaves a group. So a copy that needs a group's rights must be one that
      * the group could have set up alone, and it is the group's copy from then on. A user cannot combine the group's right
-     * to read with a topic of their own.
+     * to read with a topic of their own, or with one that is open to all users.
      */
     public boolean mayKeepCopying(CallerIdentity stored, String source, String target) {
         if (!allows(stored, Operation.READ, source)) {
             return false;
         }
-        Stream<CallerIdentity> eachGroup = stored.groups().names().stream()
-                .map(group -> CallerIdentity.anyMemberOf(TokenGroups.of(List.of(group)), stored.host()));
         return stored.groups().isEmpty()
-                || Stream.concat(Stream.of(stored.with(TokenGroups.NONE)), eachGroup)
-                        .anyMatch(owner ->
-                                allows(owner, Operation.READ, source) && allows(owner, Operation.WRITE, target));
+                || mayCopy(stored.with(TokenGroups.NONE), source, target)
+                || stored.groups().names().stream()
+                        .map(group -> CallerIdentity.anyMemberOf(TokenGroups.of(List.of(group)), stored.host()))
+                        .anyMatch(member -> mayCopy(member, source, target) && writesByRole(member, target));
+    }
+
+    private boolean mayCopy(CallerIdentity who, String source, String target) {
+        return allows(who, Operation.READ, source) && allows(who, Operation.WRITE, target);
+    }
+
+    private boolean writesByRole(CallerIdentity who, String topic) {
+        return rulesFor(Resource.topic(topic), Operation.WRITE)
+                .anyMatch(
+                        rule -> roles.has(who, rule.principal()) && isFrom(rule, who) && covers(rule, Operation.WRITE));
     }
 
     private boolean allows(CallerIdentity who, Operation operation, String topic) {

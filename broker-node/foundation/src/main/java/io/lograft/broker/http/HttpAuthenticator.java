@@ -83,7 +83,7 @@ public final class HttpAuthenticator {
 
     /**
      * Returns the Set-Cookie header for the password or token that the request has shown. A certificate is shown each
-     * time. If the same user's session is still valid it keeps its cookie, which other requests may be carrying just now.
+     * time. A new token renews the same user's session under its cookie, which other requests may be carrying just now.
      */
     public String beginSession(WebRequest request, CallerIdentity who) {
         if (who.isAnonymous() || request.header("Authorization").isEmpty()) {
@@ -93,10 +93,8 @@ public final class HttpAuthenticator {
         sessions.values()
                 .removeIf(session -> !isUnexpired(session) || session.who().expiresMs() <= wallMs);
         Optional<String> former = cookie(request);
-        String key = former.filter(known -> Optional.ofNullable(sessions.get(known))
-                        .filter(session -> session.who().name().equals(who.name()))
-                        .isPresent())
-                .orElseGet(CredentialAuthenticator::randomText);
+        String key =
+                former.filter(known -> renews(who, sessions.get(known))).orElseGet(CredentialAuthenticator::randomText);
         former.filter(replaced -> !replaced.equals(key)).ifPresent(sessions::remove);
         sessions.entrySet().stream()
                 .filter(each -> !each.getKey().equals(key)
@@ -106,6 +104,15 @@ public final class HttpAuthenticator {
                 .forEach(oldest -> sessions.remove(oldest.getKey()));
         sessions.put(key, new Session(who, authorizer.clock().nowMs() + SESSION_MS));
         return cookieStart + key + COOKIE_ATTRIBUTES;
+    }
+
+    /** A session that has ended, as by a changed password, must not come back for someone who has copied its cookie. */
+    private boolean renews(CallerIdentity who, Session former) {
+        return former != null
+                && who.proof() == CallerIdentity.Proof.TOKEN
+                && former.who().proof() == CallerIdentity.Proof.TOKEN
+                && former.who().name().equals(who.name())
+                && authorizer.checkCredentials(former.who()).isEmpty();
     }
 
     /** Returns the Set-Cookie header that removes the cookie. */

@@ -122,6 +122,7 @@ class RolesOfGroupsTest {
                         BILLING_READS,
                         AccessRule.allow("Role:billing", Operation.WRITE, "billing-letters"),
                         AccessRule.allow("Role:lab", Operation.WRITE, "lab-letters"),
+                        AccessRule.allow("*", Operation.ALL, "scratch"),
                         AccessRule.allow("alice", Operation.ALL, "topic:alice*"),
                         AccessRule.allow("Role:temps", Operation.READ, "topic:*")
                                 .denying(),
@@ -134,6 +135,7 @@ class RolesOfGroupsTest {
         assertThat(acls.mayKeepCopying(alice, "invoices", "billing-letters")).isTrue();
         assertThat(acls.mayKeepCopying(alice, "alice", "alice-letters")).isTrue();
         assertThat(acls.mayKeepCopying(alice, "invoices", "alice-letters")).isFalse();
+        assertThat(acls.mayKeepCopying(alice, "invoices", "scratch")).isFalse();
         assertThat(acls.mayKeepCopying(alice, "invoices", "lab-letters")).isFalse();
         assertThat(acls.mayKeepCopying(alice, "alice", "billing-letters")).isFalse();
         assertThat(acls.mayKeepCopying(withToken("alice", "/temps"), "alice", "alice-letters"))
