@@ -49,7 +49,8 @@ export function signIn() {
 function singleSignOn() {
   const place = el("div");
   const settingsFailure = el("div");
-  const leave = () => attempt(failure, leaveForIssuer);
+  // A user who has been refused may have another account, which the issuer would not ask for.
+  const leave = () => attempt(failure, () => leaveForIssuer(failure.hasChildNodes() ? { prompt: "login" } : {}));
   void attempt(settingsFailure, async () => {
     if (!(await issuerSettings())) return;
     place.append(form("Use single sign-on", leave));

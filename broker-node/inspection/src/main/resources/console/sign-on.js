@@ -36,8 +36,11 @@ export async function issuerSettings() {
   return options.singleSignOn;
 }
 
-/** Leaves for the issuer's page, which sends the browser back with a code. */
-export async function leaveForIssuer() {
+/**
+ * Leaves for the issuer's page, which sends the browser back with a code.
+ * @param {Record<string, string>} params further ones for that page
+ */
+export async function leaveForIssuer(params) {
   const { settings, endpoints } = await issuer();
   /** @type {Departure} */
   const departure = { state: randomText(), verifier: randomText(), page: location.hash };
@@ -45,6 +48,7 @@ export async function leaveForIssuer() {
   sessionStorage.setItem(LAST_TRY, String(Date.now()));
   const challenge = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(departure.verifier));
   go(endpoints.authorization_endpoint, {
+    ...params,
     response_type: "code",
     client_id: settings.clientId,
     redirect_uri: home(),

@@ -11,6 +11,7 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
+import io.opentelemetry.context.propagation.TextMapPropagator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -35,7 +36,13 @@ final class OpenTelemetryClientTracer implements ClientTracer {
 
     OpenTelemetryClientTracer(OpenTelemetry openTelemetry) {
         this.tracer = openTelemetry.getTracer("io.lograft.client");
-        this.carrier = new OpenTelemetryHeaders(openTelemetry.getPropagators().getTextMapPropagator());
+        TextMapPropagator propagator = openTelemetry.getPropagators().getTextMapPropagator();
+        this.carrier = new OpenTelemetryHeaders(propagator);
+        if (propagator.equals(TextMapPropagator.noop())
+                && !openTelemetry.getTracerProvider().equals(OpenTelemetry.noop().getTracerProvider())) {
+            LOG.warn("this OpenTelemetry has no propagator, so records will carry no trace to their handlers;"
+                    + " give its builder W3CTraceContextPropagator with setPropagators");
+        }
     }
 
     /**

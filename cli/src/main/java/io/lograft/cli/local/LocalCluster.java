@@ -353,7 +353,7 @@ public final class LocalCluster {
         Map<String, String> present = layout.remoteStorage();
         String url = settings.get(RemoteStorageSettingTable.REMOTE_URL.key());
         String presentUrl = present.getOrDefault(RemoteStorageSettingTable.REMOTE_URL.key(), url);
-        if (!presentUrl.equals(url)) {
+        if (!presentUrl.replaceFirst("/+$", "").equals(url.replaceFirst("/+$", ""))) {
             throw new CliFailure(
                     "INVALID_CONFIG",
                     "the cluster in " + layout.directory() + " has its remote storage at " + presentUrl);

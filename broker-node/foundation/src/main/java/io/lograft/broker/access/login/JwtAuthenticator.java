@@ -14,6 +14,7 @@ import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.lograft.access.Names;
@@ -26,8 +27,10 @@ import java.net.URL;
 import java.text.ParseException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Validates OAuth JSON Web Tokens against their issuer's published keys (JWKS), and returns the user with their
@@ -70,11 +73,24 @@ public final class JwtAuthenticator {
                 new JOSEObjectType("at+jwt"),
                 new JOSEObjectType("application/at+jwt"),
                 null));
-        processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
-                new HashSet<>(settings.audiences()),
-                new JWTClaimsSet.Builder().issuer(settings.issuer()).build(),
-                new HashSet<>(List.of("exp", userClaim)),
-                null));
+        DefaultJWTClaimsVerifier<SecurityContext> times =
+                new DefaultJWTClaimsVerifier<>(null, new HashSet<>(List.of("exp", userClaim)));
+        processor.setJWTClaimsSetVerifier((claims, context) -> {
+            requireMeantForThisCluster(claims, settings);
+            times.verify(claims, context);
+        });
+    }
+
+    /** The library's own check would name neither the values nor the settings. */
+    private static void requireMeantForThisCluster(JWTClaimsSet claims, Settings settings) throws BadJWTException {
+        if (!settings.issuer().equals(claims.getIssuer())) {
+            throw new BadJWTException("its iss is " + claims.getIssuer() + ", but sasl.oauthbearer.expected.issuer is "
+                    + settings.issuer());
+        }
+        if (claims.getAudience().stream().filter(Objects::nonNull).noneMatch(settings.audiences()::contains)) {
+            throw new BadJWTException("its aud is " + claims.getAudience()
+                    + ", but sasl.oauthbearer.expected.audience is " + new TreeSet<>(settings.audiences()));
+        }
     }
 
     /** Throws {@link RequestFailedException} with the cause. */

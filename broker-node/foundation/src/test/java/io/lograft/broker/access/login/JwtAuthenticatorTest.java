@@ -109,6 +109,8 @@ class JwtAuthenticatorTest {
     void otherClaimsAreRefusedByName() {
         Map<JWTClaimsSet.Builder, String> causes = Map.of(
                 good().issuer("other"),
+                "its iss is other, but sasl.oauthbearer.expected.issuer is issuer",
+                good().issuer(null),
                 "iss",
                 good().audience("other"),
                 "aud",

@@ -89,9 +89,11 @@ final class AzureContainerCaller implements AutoCloseable {
             }
             ObjectStoreException refusal = unavailable(
                     call, AzureFailures.explain(failed, address, call.action(), credential, clock.instant()));
-            throw AzureFailures.isWrongCredential(failed)
-                    ? ObjectStoreException.wrongCredentials(refusal.getMessage())
-                    : refusal;
+            if (!AzureFailures.isWrongCredential(failed)) {
+                throw refusal;
+            }
+            source.refused(credential);
+            throw ObjectStoreException.wrongCredentials(refusal.getMessage());
         }
     }
 

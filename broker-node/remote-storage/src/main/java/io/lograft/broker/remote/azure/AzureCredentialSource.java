@@ -21,6 +21,9 @@ interface AzureCredentialSource extends AutoCloseable {
     /** Returns the credential for one request. */
     AzureCredential resolve() throws AzureCredentialException;
 
+    /** Reports that the account has refused this credential. A source that reads each one afresh needs no report. */
+    default void refused(AzureCredential credential) {}
+
     @Override
     default void close() {}
 

@@ -20,6 +20,10 @@ final class AzureCredentialsParser {
     /** Azure's keys have 88 characters. The least length keeps a word from being taken for one. */
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22,}={0,2}");
 
+    /** A key that {@code base64} or an editor has broken after 64 or 76 characters. */
+    private static final Pattern WRAPPED_KEY =
+            Pattern.compile("(?m)^([A-Za-z0-9+/]{64,76})\\R([A-Za-z0-9+/]{10,22}==)$");
+
     private static final Pattern SAS = Pattern.compile("(?:https?://[^?\\s]*)?\\??((?:[^?\\s]*&)?sig=[^&\\s]+\\S*)");
     private static final Pattern UNSAFE_IN_A_QUERY = Pattern.compile("[^\\w=&%:/+.,~-]|%(?!\\p{XDigit}{2})");
 
@@ -38,7 +42,7 @@ final class AzureCredentialsParser {
     /** Returns the only credential in the text, which must not be that of another account. */
     static AzureCredential parse(String text, String account) throws AzureCredentialException {
         Set<AzureCredential> found = new HashSet<>();
-        for (String line : text.lines().map(String::strip).toList()) {
+        for (String line : WRAPPED_KEY.matcher(text).replaceAll("$1$2").lines().map(String::strip).toList()) {
             if (line.startsWith("#")) {
                 continue;
             }

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an access token, and renews it before it expires. While the issuer fails, the old token serves until it has
+ * Keeps an access token, and renews it before it expires or after the account has refused it. While the issuer fails, the old token serves until it has
  * expired.
  */
 final class AzureTokenCache implements AzureCredentialSource {
@@ -29,6 +29,9 @@ final class AzureTokenCache implements AzureCredentialSource {
 
     /** Null until the issuer has answered with one. */
     private volatile AzureTokenClient.AccessToken token;
+
+    /** Null until the account has refused one. */
+    private volatile AzureCredential lastRefused;
 
     /** Why the last request brought no valid token. */
     private String failure = "";
@@ -62,10 +65,15 @@ final class AzureTokenCache implements AzureCredentialSource {
         }
     }
 
+    @Override
+    public void refused(AzureCredential credential) {
+        lastRefused = credential;
+    }
+
     private boolean isRenewalDue(Instant now) {
         // The distance counts in both directions, because the clock may have been set back.
         Duration pause = Duration.between(lastAnswer, now).abs();
-        return !isValidAt(now.plus(RENEWAL_LEAD))
+        return (!isValidAt(now.plus(RENEWAL_LEAD)) || token.credential().equals(lastRefused))
                 && pause.compareTo(isValidAt(now) ? PAUSE_WITH_TOKEN : PAUSE_WITHOUT_TOKEN) >= 0;
     }
 

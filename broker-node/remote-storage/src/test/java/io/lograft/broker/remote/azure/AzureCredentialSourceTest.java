@@ -264,4 +264,17 @@ final class AzureCredentialSourceTest {
             unanswered.close();
         }
     }
+
+    @Test
+    void aTokenThatTheAccountRefusesIsReplacedAfterAPause() throws Exception {
+        AzureCredentialSource source = source("container");
+        issuer.answers(200, lastingAnHour("revoked"));
+        issuer.answers(200, lastingAnHour("new"));
+
+        source.refused(source.resolve());
+
+        assertThat(source.resolve().secret()).isEqualTo("revoked");
+        now = now.plusSeconds(30);
+        assertThat(source.resolve().secret()).isEqualTo("new");
+    }
 }

@@ -30,6 +30,16 @@ final class AzureCredentialsParserTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {64, 76})
+    void aWrappedKeyIsJoined(int width) throws AzureCredentialException {
+        String key = "k".repeat(86) + "==";
+
+        assertThat(AzureCredentialsParser.parse(key.substring(0, width) + "\r\n" + key.substring(width) + "\n", "acme")
+                        .secret())
+                .isEqualTo(key);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 SAS,
