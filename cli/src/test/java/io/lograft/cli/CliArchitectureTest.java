@@ -1,11 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
-import io.lograft.client.queue.NewQueue;
-import io.lograft.client.NewTopic;
-import io.lograft.client.queue.QueueKeys;
-import io.lograft.broker.service.policy.TopicPolicy;
-
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -16,6 +10,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.lograft.broker.report.Json;
+import io.lograft.broker.service.policy.TopicPolicy;
+import io.lograft.client.NewTopic;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.command.Feature;
 import java.util.ServiceLoader;
 

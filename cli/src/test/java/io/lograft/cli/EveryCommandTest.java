@@ -222,7 +222,7 @@ class EveryCommandTest {
                         "no such file: DIR/keins/namespace",
                         1),
                 new Row(Cluster.TOPICS, "apply DIR/lög", "DIR/lög:1: a file must be a map", 1),
-                new Row(Cluster.TOPICS, "apply DIR/rôles.yaml", "add: role viewer of User:jürgen\napplied 1 step\n"),
+                new Row(Cluster.TOPICS, "apply DIR/größe.yaml", "=5 of user jürgen\napplied 1 step\n"),
                 new Row(Cluster.TOPICS, "export --only roles", "members: [jörg]"),
                 new Row(Cluster.TOPICS, "schema list --help", "Usage: lograft schema list"),
                 new Row(Cluster.TOPICS, "schema describe --help", "Usage: lograft schema describe"),
@@ -422,7 +422,7 @@ class EveryCommandTest {
                 Files.createDirectories(directory.resolve("lograft")).resolve("profiles.properties"),
                 "größe.bootstrap=localhost:7400\n");
         Files.writeString(directory.resolve("lög"), "1\n2\n");
-        Files.writeString(directory.resolve("rôles.yaml"), "roles: [{name: viewer, members: [jürgen]}]");
+        Files.writeString(directory.resolve("größe.yaml"), "quotas: [{user: jürgen, config: {request_percentage: 5}}]");
         String assignment =
                 "{\"version\":1,\"partitions\":[{\"topic\":\"größe\",\"partition\":0,\"replicas\":[1,%d]}]}";
         Files.writeString(directory.resolve("ist.json"), String.format(assignment, 2));

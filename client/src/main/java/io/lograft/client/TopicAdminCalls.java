@@ -137,7 +137,9 @@ final class TopicAdminCalls {
     void validateCreateTopic(NewTopic topic) {
         ClientRpcSender.Request<CreateTopicsRequest, CreateTopicsResponse> rpc = new ClientRpcSender.Request<>(
                 AdminServiceGrpc.getCreateTopicsMethod(),
-                AdminProtoConverter.creation(topic).toBuilder().setValidateOnly(true).build(),
+                AdminProtoConverter.creation(topic).toBuilder()
+                        .setValidateOnly(true)
+                        .build(),
                 reply -> AdminProtoConverter.firstFailure(reply.getResultsList()));
         join(calls.call(rpc, reply -> null));
     }
@@ -150,7 +152,8 @@ final class TopicAdminCalls {
         alterTopic(alteration(name, set, remove).setValidateOnly(true).build());
     }
 
-    private static AlterTopicRequest.Builder alteration(String name, Map<String, String> set, Collection<String> remove) {
+    private static AlterTopicRequest.Builder alteration(
+            String name, Map<String, String> set, Collection<String> remove) {
         return AlterTopicRequest.newBuilder().setTopic(name).putAllSet(set).addAllRemove(remove);
     }
 

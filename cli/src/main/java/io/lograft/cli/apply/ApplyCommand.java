@@ -1,25 +1,25 @@
 package io.lograft.cli.apply;
 
-import io.lograft.client.Admin;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Main;
+import io.lograft.cli.apply.file.DeclarationFileReader;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.plan.ApplyPlan;
 import io.lograft.cli.apply.plan.ApplyPlanner;
 import io.lograft.cli.apply.plan.ApplyStep;
-import java.util.concurrent.Callable;
-import io.lograft.cli.CliContext;
-import io.lograft.cli.CliFailure;
-import io.lograft.cli.apply.model.ClusterSnapshot;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import io.lograft.cli.apply.file.DeclarationFileReader;
-import io.lograft.cli.apply.model.Declarations;
-import java.io.IOException;
-import java.util.List;
+import io.lograft.cli.apply.plan.PruneMode;
+import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
-import io.lograft.cli.Main;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.lograft.cli.apply.plan.PruneMode;
 import picocli.CommandLine.Spec;
 
 /** {@code apply}: makes the cluster match some files. It reads, plans and validates everything before the first change. */

@@ -1,13 +1,13 @@
 package io.lograft.cli.apply;
 
-import io.lograft.model.Amount;
-import io.lograft.cli.apply.plan.ApplyChange;
-import io.lograft.cli.apply.plan.ApplyPlan;
-import io.lograft.cli.apply.plan.ApplyStep;
-import java.util.ArrayList;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.cli.apply.plan.ApplyChange;
+import io.lograft.cli.apply.plan.ApplyPlan;
+import io.lograft.cli.apply.plan.ApplyStep;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -76,6 +76,9 @@ record ApplyPlanPrinter(CliContext context, ApplyPlan plan) {
     }
 
     private static String action(ApplyChange change) {
-        return change.getClass().getSimpleName().replaceAll("(?<=.)(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+        return change.getClass()
+                .getSimpleName()
+                .replaceAll("(?<=.)(?=[A-Z])", "-")
+                .toLowerCase(Locale.ROOT);
     }
 }

@@ -1,27 +1,27 @@
 package io.lograft.cli.apply;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.client.Admin;
-import io.lograft.model.Amount;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.plan.ApplyChange;
 import io.lograft.cli.apply.plan.ApplyPlan;
 import io.lograft.cli.apply.plan.ApplyStep;
-import java.util.ArrayList;
-import io.lograft.cli.CliFailure;
-import java.util.stream.Collectors;
+import io.lograft.client.Admin;
+import io.lograft.client.LograftException;
+import io.lograft.client.NewTopic;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
+import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import io.lograft.client.LograftException;
 import java.util.Map;
-import io.lograft.client.queue.NewQueue;
-import io.lograft.client.NewTopic;
-import io.lograft.access.Quota;
-import io.lograft.access.RoleMember;
 import java.util.Set;
-import java.util.stream.Stream;
-import io.lograft.metadata.setting.TopicPolicySettingTable;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Asks the brokers whether they would take a plan's steps, and changes nothing. This finds what the planner cannot know,
@@ -122,7 +122,8 @@ final class ApplyPlanValidator {
     private List<String> restoreWarning(String topic) {
         try {
             return admin.restores().hasDeletedTopic(topic)
-                    ? List.of("the new topic is empty; if you want the deleted one, run: lograft topic restore " + topic)
+                    ? List.of(
+                            "the new topic is empty; if you want the deleted one, run: lograft topic restore " + topic)
                     : List.of();
         } catch (LograftException refused) {
             // A user who may create a topic need not be allowed to know of deleted ones.

@@ -1,21 +1,20 @@
 package io.lograft.cli.apply;
 
-import io.lograft.client.Admin;
-import io.lograft.cli.apply.plan.ApplyChange;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.apply.model.DeclaredSettings;
-import java.time.Duration;
-import io.lograft.model.ErrorCode;
-import java.util.List;
-import io.lograft.client.LograftException;
-import java.util.Map;
-import io.lograft.client.queue.NewQueue;
-import io.lograft.client.NewTopic;
+import io.lograft.cli.apply.plan.ApplyChange;
 import io.lograft.cli.topic.RetryingTopicCreator;
+import io.lograft.client.Admin;
+import io.lograft.client.LograftException;
+import io.lograft.client.NewTopic;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.client.TopicDescription;
-
+import io.lograft.client.queue.NewQueue;
+import io.lograft.model.ErrorCode;
 import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Sends the steps of a plan to the cluster. Another run may have done a step since the plan was made. That counts as

@@ -1,34 +1,34 @@
 package io.lograft.cli.apply;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.client.Admin;
-import io.lograft.client.ClusterDescription;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.cli.apply.model.ClusterSnapshot;
-import java.util.stream.Collectors;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
-import java.time.Duration;
-import io.lograft.model.ErrorCode;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.LograftException;
+import io.lograft.client.Operations;
+import io.lograft.client.TopicDescription;
 import io.lograft.client.group.GroupListing;
-import java.util.HashSet;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import io.lograft.client.LograftException;
 import java.util.Map;
-import io.lograft.client.Operations;
 import java.util.Optional;
-import io.lograft.cli.apply.model.OwnedNames;
-import java.util.function.Predicate;
-import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import java.util.Set;
-import io.lograft.metadata.setting.SettingTable;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.lograft.client.TopicDescription;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads a {@link ClusterSnapshot}. It asks only for what a run needs, so that a team without rights on the cluster can
@@ -65,7 +65,8 @@ record ClusterSnapshotReader(Admin admin) {
                 topics(name -> topics.contains(name) || owned.has(OwnedNames.Kind.TOPICS, name)),
                 queues.isEmpty() && !ownsTopics && !owned.hasAny(OwnedNames.Kind.QUEUES)
                         ? new TreeMap<>()
-                        : queues(name -> ownsTopics || queues.contains(name) || owned.has(OwnedNames.Kind.QUEUES, name)),
+                        : queues(
+                                name -> ownsTopics || queues.contains(name) || owned.has(OwnedNames.Kind.QUEUES, name)),
                 new SchemaRegistrySnapshotReader(admin.schemas()).readFor(files),
                 access);
     }
@@ -143,7 +144,8 @@ record ClusterSnapshotReader(Admin admin) {
             if (hours != null && !hidden.contains(key)) {
                 long count = Long.parseLong(hours);
                 effective.putIfAbsent(
-                        key, Long.toString(count < 0 ? -1 : Duration.ofHours(count).toMillis()));
+                        key,
+                        Long.toString(count < 0 ? -1 : Duration.ofHours(count).toMillis()));
             }
         });
     }
@@ -215,7 +217,8 @@ record ClusterSnapshotReader(Admin admin) {
         admin.queues().list().stream()
                 .map(GroupListing::groupId)
                 .filter(isNeeded)
-                .flatMap(name -> unless(ErrorCode.UNKNOWN_GROUP, () -> admin.queues().describe(name)).stream())
+                .flatMap(name ->
+                        unless(ErrorCode.UNKNOWN_GROUP, () -> admin.queues().describe(name)).stream())
                 .forEach(queue -> queues.put(
                         queue.name(),
                         new ClusterSnapshot.Queue(

@@ -1,19 +1,19 @@
 package io.lograft.cli.apply;
 
-import java.util.ArrayList;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.apply.plan.ClusterExporter;
-import picocli.CommandLine.Command;
 import io.lograft.cli.ConnectedCommand;
-import io.lograft.cli.apply.model.DeclarationSection;
-import java.util.EnumSet;
 import io.lograft.cli.apply.file.ExportYamlWriter;
-import java.util.List;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.plan.ClusterExporter;
 import io.lograft.client.Lograft;
-import picocli.CommandLine.Option;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code export}: prints the cluster's state as a file for {@code apply}. */
 @Command(
@@ -40,14 +40,14 @@ public final class ExportCommand extends ConnectedCommand {
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
-        Set<DeclarationSection> sections = only.isEmpty() ? EnumSet.allOf(DeclarationSection.class) : EnumSet.copyOf(only);
+        Set<DeclarationSection> sections =
+                only.isEmpty() ? EnumSet.allOf(DeclarationSection.class) : EnumSet.copyOf(only);
         List<String> warnings = new ArrayList<>();
         for (ExportRightsChecker.Gap gap : new ExportRightsChecker(cluster.admin()).gaps(sections)) {
             String text = "the export " + (gap.isWholeSection() ? "lacks the " : "may lack some ")
                     + gap.section().word() + ": " + gap.denial().reason();
             if (!mayBePartial) {
-                throw new CliFailure(
-                        gap.denial().code().name(), text + "; ask for the role viewer, or pass --partial");
+                throw new CliFailure(gap.denial().code().name(), text + "; ask for the role viewer, or pass --partial");
             }
             warnings.add(text);
             if (gap.isWholeSection()) {

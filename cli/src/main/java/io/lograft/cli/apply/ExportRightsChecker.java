@@ -1,25 +1,24 @@
 package io.lograft.cli.apply;
 
-import io.lograft.client.Access;
-
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
-import io.lograft.client.Admin;
-import java.util.ArrayList;
-import io.lograft.cli.apply.model.DeclarationSection;
-import io.lograft.model.ErrorCode;
-import java.util.function.Function;
-import java.util.LinkedHashSet;
-import java.util.List;
-import io.lograft.client.LograftException;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
-import io.lograft.client.Operations;
-import java.util.Optional;
 import io.lograft.access.Resource;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.client.Access;
+import io.lograft.client.Admin;
+import io.lograft.client.LograftException;
+import io.lograft.client.Operations;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether the user may see everything that an export has. Brokers leave hidden names out of their lists
@@ -50,7 +49,8 @@ record ExportRightsChecker(Admin admin) {
             return List.of();
         }
         List<AccessEntry> entries = new ArrayList<>();
-        Optional<LograftException> ofAcls = denial(() -> entries.addAll(admin.access().entries()));
+        Optional<LograftException> ofAcls =
+                denial(() -> entries.addAll(admin.access().entries()));
         Optional<LograftException> ofSettings = denial(
                 () -> admin.operations().brokerSettings(admin.describeCluster().answeredBy()));
         List<Gap> gaps = new ArrayList<>();
@@ -82,7 +82,9 @@ record ExportRightsChecker(Admin admin) {
             case SUBJECTS ->
                 first(entries, Resource.Type.SUBJECT, name -> admin.schemas().config(name))
                         .or(() -> first(
-                                entries, Resource.Type.TOPIC, name -> admin.schemas().config(name + "-value")));
+                                entries,
+                                Resource.Type.TOPIC,
+                                name -> admin.schemas().config(name + "-value")));
             case SETTINGS, ROLES, ACLS, QUOTAS -> Optional.empty();
         };
     }

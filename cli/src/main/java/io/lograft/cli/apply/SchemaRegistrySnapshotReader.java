@@ -1,27 +1,27 @@
 package io.lograft.cli.apply;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import io.lograft.cli.apply.model.Declarations;
-import java.util.Deque;
-import io.lograft.model.ErrorCode;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import io.lograft.client.LograftException;
-import java.util.Map;
-import io.lograft.cli.apply.model.OwnedNames;
-import io.lograft.client.SchemaAdmin;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord;
-import io.lograft.model.SchemaVersion;
-import java.util.Set;
-import java.util.stream.Stream;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.client.LograftException;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.SchemaVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Copies a part of the schema registry into an image, on which the planner can try its changes. Used for one read. */
 final class SchemaRegistrySnapshotReader {
@@ -43,8 +43,8 @@ final class SchemaRegistrySnapshotReader {
             want(subject.name());
             subject.versions().stream()
                     .flatMap(version -> version.references().stream())
-                    .forEach(reference ->
-                            want(SubjectName.parse(reference.subject(), subject.name().context())));
+                    .forEach(reference -> want(SubjectName.parse(
+                            reference.subject(), subject.name().context())));
         }
         if (files.owned().hasAny(OwnedNames.Kind.SUBJECTS)) {
             wantAll();
@@ -63,7 +63,9 @@ final class SchemaRegistrySnapshotReader {
     }
 
     private void want(SubjectName subject) {
-        Stream.of(DEFAULTS_OF_ALL, subject.wholeContext(), subject).filter(seen::add).forEach(unread::add);
+        Stream.of(DEFAULTS_OF_ALL, subject.wholeContext(), subject)
+                .filter(seen::add)
+                .forEach(unread::add);
     }
 
     private SchemaRegistryImage read() {
@@ -101,7 +103,10 @@ final class SchemaRegistrySnapshotReader {
             SchemaRegistryRecord.Schema schema = byId.computeIfAbsent(
                     version.id(),
                     id -> new SchemaRegistryRecord.Schema(
-                            id, listed.guid(), schemas.version(name, listed.version()).definition(), ""));
+                            id,
+                            listed.guid(),
+                            schemas.version(name, listed.version()).definition(),
+                            ""));
             if (!listed.isDeleted()) {
                 SchemaRegistryImage.referredBy(schema).forEach(referred -> want(referred.subject()));
             }

@@ -1,12 +1,11 @@
 package io.lograft.it.kubernetes;
 
-import io.lograft.cli.apply.file.DeclarationParser;
-import io.lograft.cli.apply.model.Declarations;
-import io.lograft.access.RoleMember;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.lograft.access.RoleMember;
+import io.lograft.cli.apply.file.DeclarationParser;
+import io.lograft.cli.apply.model.Declarations;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -103,7 +103,8 @@ class KubernetesTest {
                 .hasContent("security.protocol=SSL");
         kubelet.await(
                 "the job has applied the declaration",
-                () -> release.lograft("security explain shop-app read topic:shop.orders").startsWith("allowed"));
+                () -> release.lograft("security explain shop-app read topic:shop.orders")
+                        .startsWith("allowed"));
     }
 
     @Test

@@ -1,24 +1,24 @@
 package io.lograft.it.security;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.lograft.it.fixtures.Operator;
-import java.nio.file.Path;
-import io.lograft.it.fixtures.Shell;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code apply} and {@code export} on a real, secure broker. Each test has names of its own. */
 @Tag("security")
@@ -79,15 +79,19 @@ class ApplyTest {
         assertThat(admin.runs("topic list")).doesNotContain("shop.");
         assertThat(admin.runs("apply", file)).contains("create topic shop.orders\n", "create queue shop.mail\n");
         assertThat(admin.runs("apply --dry-run --prune --delete-topics", file)).isEqualTo("nothing to change\n");
-        assertThat(admin.runs("security explain shop-app write topic:shop.orders")).startsWith("allowed");
-        assertThat(admin.runs("security explain shop-app write topic:shop.prices")).startsWith("denied");
+        assertThat(admin.runs("security explain shop-app write topic:shop.orders"))
+                .startsWith("allowed");
+        assertThat(admin.runs("security explain shop-app write topic:shop.prices"))
+                .startsWith("denied");
 
         admin.runs("security user add shop-app --password-file", file(SecureCluster.PASSWORD));
         String export = admin.runs("export");
         assertThat(export).contains("retention.ms: 7d\n", "Group:/shop").doesNotContain("password", "chosen.by");
-        assertThat(admin.runs("apply --prune", file(admin.runs("export -o json")))).endsWith("nothing to change\n");
+        assertThat(admin.runs("apply --prune", file(admin.runs("export -o json"))))
+                .endsWith("nothing to change\n");
 
-        String changed = file(TEAM.replace("partitions: 2, config: {retention.ms: 7d", "partitions: 3, config: {retention.ms: 2d")
+        String changed = file(TEAM.replace(
+                        "partitions: 2, config: {retention.ms: 7d", "partitions: 3, config: {retention.ms: 2d")
                 .replace("topics: [shop.orders], config: {share.order: key}", "topics: [shop.orders, shop.prices]"));
         assertThat(admin.runs("apply --prune", changed))
                 .contains("CAN DELETE RECORDS: records older than 2d", "share.order: key -> the default");
@@ -122,7 +126,8 @@ class ApplyTest {
         admin.runs("security grant lead all topic:lead.*");
         admin.runs("topic create hidden");
         lead.runs("apply", file("topics: [{name: lead.a}]"));
-        assertThat(lead.tries("apply", file("topics: [{name: lead.b}, {name: other}]")).err())
+        assertThat(lead.tries("apply", file("topics: [{name: lead.b}, {name: other}]"))
+                        .err())
                 .contains("TOPIC_AUTHORIZATION_FAILED");
         assertThat(lead.tries("export --only topics").err()).contains("may lack some topics", "--partial");
         assertThat(lead.runs("export --partial"))
@@ -168,7 +173,9 @@ class ApplyTest {
         String file = file(IntStream.range(0, 20)
                 .mapToObj(number -> "- {name: both." + number + ", config: {retention.ms: 1d}}\n")
                 .collect(Collectors.joining(
-                        "", "topics:\n", "queues: [{name: both, topics: [both.0]}]\nsubjects: [{name: both, schema: '\"int\"'}]")));
+                        "",
+                        "topics:\n",
+                        "queues: [{name: both, topics: [both.0]}]\nsubjects: [{name: both, schema: '\"int\"'}]")));
         CompletableFuture<String> other = CompletableFuture.supplyAsync(() -> admin.runs("apply", file));
         admin.runs("apply", file);
         assertThat(other.get()).containsAnyOf("applied", "nothing to change");

@@ -1,20 +1,20 @@
 package io.lograft.cli.apply.file;
 
-import io.lograft.model.Amount;
-import java.nio.charset.CharacterCodingException;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.apply.model.Declarations;
-import io.lograft.model.ErrorCode;
 import io.lograft.cli.FileErrorMessages;
-import java.nio.file.Files;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import io.lograft.model.TextEncoding;
 
 /** Reads the files, folders and the standard input that the command line of {@code apply} names. */
 public final class DeclarationFileReader {
@@ -51,7 +51,8 @@ public final class DeclarationFileReader {
             return List.of(path);
         }
         try (Stream<Path> entries = Files.list(path)) {
-            return entries.filter(file -> FILE_NAME.matcher(file.getFileName().toString()).matches())
+            return entries.filter(file ->
+                            FILE_NAME.matcher(file.getFileName().toString()).matches())
                     .filter(file -> !Files.isDirectory(file))
                     .sorted()
                     .toList();
@@ -76,7 +77,8 @@ public final class DeclarationFileReader {
             return TextEncoding.decode(bytes);
         } catch (CharacterCodingException notText) {
             String lenient = new String(bytes, StandardCharsets.UTF_8);
-            long line = lenient.substring(0, lenient.indexOf('\uFFFD') + 1).lines().count();
+            long line =
+                    lenient.substring(0, lenient.indexOf('\uFFFD') + 1).lines().count();
             throw new IOException("line " + Math.max(1, line) + " is not valid text; save the file as UTF-8", notText);
         }
     }

@@ -1,21 +1,21 @@
 package io.lograft.cli.apply.file;
 
-import java.util.ArrayList;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
+import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import io.lograft.cli.apply.model.FilePosition;
 import java.util.List;
 import java.util.Map;
-import io.lograft.cli.apply.model.OwnedNames;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Joins the documents of all files of a run into one {@link Declarations}. Throws CliFailure at the first mistake. */
 public final class DeclarationParser {

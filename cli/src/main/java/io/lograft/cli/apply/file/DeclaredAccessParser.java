@@ -1,24 +1,24 @@
 package io.lograft.cli.apply.file;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.access.AccessRule;
-import java.util.ArrayList;
-import io.lograft.cli.apply.model.Declarations;
-import io.lograft.cli.apply.model.FilePosition;
-import java.util.HashSet;
-import java.util.List;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
-import java.util.Set;
-import io.lograft.model.SettingUnit;
-import java.util.function.Supplier;
 import io.lograft.broker.report.UserAclQuotaJson;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.metadata.access.AccessEntryValidator;
+import io.lograft.model.SettingUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Reads the roles, ACLs and quotas of the files. It refuses each entry that could never match a request. */
 final class DeclaredAccessParser {
@@ -120,20 +120,22 @@ final class DeclaredAccessParser {
             throw new IllegalArgumentException("a pattern is literal or prefixed, and its resources are TYPE:NAME");
         }
         Resource named = new Resource(Resource.Type.parse(resource.substring(0, colon)), resource.substring(colon + 1));
-        return new AccessRule(principal, Names.ANY, operation, named, pattern.get().equalsIgnoreCase("prefixed"), false);
+        return new AccessRule(
+                principal, Names.ANY, operation, named, pattern.get().equalsIgnoreCase("prefixed"), false);
     }
 
     void addQuota(YamlNode node) {
         YamlFields fields = new YamlFields(node, "a quota", List.of("user", "clientId", "config"));
-        if ((!fields.has("user") && !fields.has("clientId")) || fields.members("config").isEmpty()) {
+        if ((!fields.has("user") && !fields.has("clientId"))
+                || fields.members("config").isEmpty()) {
             throw fields.position().mistake("a quota needs 'user', 'clientId' or both, and its limits in 'config'");
         }
         String user = fields.optionalText("user").orElse("");
         if (!user.startsWith(Names.USER) && PRINCIPAL_TYPE.matcher(user).lookingAt()) {
             throw fields.position().mistake("a quota's user is NAME or User:NAME, and not '" + user + "'");
         }
-        Quota.Owner owner =
-                UserAclQuotaJson.quotaOwner(user, fields.optionalText("clientId").orElse(""));
+        Quota.Owner owner = UserAclQuotaJson.quotaOwner(
+                user, fields.optionalText("clientId").orElse(""));
         fields.members("config")
                 .forEach((key, member) -> add(member.position(), () -> {
                     Quota.Kind kind = Quota.Kind.parse(key);

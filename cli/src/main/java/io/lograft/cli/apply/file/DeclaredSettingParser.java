@@ -1,21 +1,21 @@
 package io.lograft.cli.apply.file;
 
-import java.util.stream.Collectors;
+import io.lograft.broker.service.policy.TopicPolicy;
+import io.lograft.cli.TypoSuggester;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import io.lograft.metadata.setting.QueueSettingTable;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import java.util.SortedMap;
-import io.lograft.metadata.control.TopicNameAndConfigValidator;
-import io.lograft.broker.service.policy.TopicPolicy;
 import java.util.TreeMap;
-import io.lograft.cli.TypoSuggester;
+import java.util.stream.Collectors;
 
 /** Reads the settings of the cluster, a topic or a queue, and checks them against the brokers' table of settings. */
 final class DeclaredSettingParser {
@@ -61,7 +61,8 @@ final class DeclaredSettingParser {
     private static boolean isOtherName(Setting<?> setting, String key) {
         Setting.Keys keys = setting.keys();
         return !key.isEmpty()
-                && List.of(keys.broker(), keys.topic(), keys.group(), keys.hours()).contains(key);
+                && List.of(keys.broker(), keys.topic(), keys.group(), keys.hours())
+                        .contains(key);
     }
 
     /** A list stands for its values with commas between them, as in {@code cleanup.policy: [compact, delete]}. */

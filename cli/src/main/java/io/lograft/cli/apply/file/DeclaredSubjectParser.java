@@ -1,21 +1,21 @@
 package io.lograft.cli.apply.file;
 
-import io.lograft.cli.apply.model.Declarations;
+import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.cli.FileErrorMessages;
+import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.FilePosition;
-import java.nio.file.Files;
+import io.lograft.model.SchemaDefinition;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.lograft.model.SchemaDefinition;
 import java.util.SortedMap;
-import java.util.stream.Stream;
-import io.lograft.broker.schema.registry.SubjectName;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reads a subject of a file, with the schema files that it names. The planner checks the schemas and the settings,
@@ -42,7 +42,8 @@ record DeclaredSubjectParser(Path directory) {
         SortedMap<String, Declarations.Value> config = new TreeMap<>();
         fields.members("config")
                 .forEach((key, member) -> config.put(
-                        key, new Declarations.Value(member.position(), member.value().text(key))));
+                        key,
+                        new Declarations.Value(member.position(), member.value().text(key))));
         if (versions.isEmpty() && config.isEmpty()) {
             throw fields.position().mistake("a subject needs 'schema', 'file', 'versions' or 'config'");
         }
@@ -81,7 +82,9 @@ record DeclaredSubjectParser(Path directory) {
 
     /** Without quotes YAML reads JSON as a map, whose scalars have lost their types here. */
     private static String json(YamlFields fields, String key) {
-        if (fields.find(key).filter(value -> !(value instanceof YamlNode.Scalar)).isPresent()) {
+        if (fields.find(key)
+                .filter(value -> !(value instanceof YamlNode.Scalar))
+                .isPresent()) {
             throw fields.find(key)
                     .orElseThrow()
                     .position()

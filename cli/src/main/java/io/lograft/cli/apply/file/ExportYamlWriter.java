@@ -1,28 +1,28 @@
 package io.lograft.cli.apply.file;
 
-import java.util.ArrayList;
-import org.snakeyaml.engine.v2.events.DocumentEndEvent;
-import org.snakeyaml.engine.v2.events.DocumentStartEvent;
-import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.events.Event;
-import io.lograft.cli.apply.model.ExportDocument;
-import org.snakeyaml.engine.v2.common.FlowStyle;
-import org.snakeyaml.engine.v2.events.ImplicitTuple;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.apply.model.ExportDocument;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.snakeyaml.engine.v2.events.MappingEndEvent;
-import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Present;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.events.DocumentEndEvent;
+import org.snakeyaml.engine.v2.events.DocumentStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ImplicitTuple;
+import org.snakeyaml.engine.v2.events.MappingEndEvent;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.events.SequenceEndEvent;
 import org.snakeyaml.engine.v2.events.SequenceStartEvent;
 import org.snakeyaml.engine.v2.events.StreamEndEvent;
 import org.snakeyaml.engine.v2.events.StreamStartEvent;
-import io.lograft.broker.text.TerminalEscaper;
 
 /** Writes an {@link ExportDocument} as YAML, with the fields that its JSON form has. */
 public final class ExportYamlWriter {
@@ -30,8 +30,8 @@ public final class ExportYamlWriter {
     private static final Pattern KEYWORD = Pattern.compile("(?i)y|n|yes|no|on|off|null");
 
     /** Text that every reader of YAML takes as it is, and whole numbers that keep their digits. */
-    private static final Pattern PLAIN = Pattern.compile(
-            "[\\p{L}_][\\p{L}\\p{N}_.:/@*-]*(?<!:)|(0|-?[1-9][0-9]{0,14})(d|h|min|s|[KMGT]B)?");
+    private static final Pattern PLAIN =
+            Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_.:/@*-]*(?<!:)|(0|-?[1-9][0-9]{0,14})(d|h|min|s|[KMGT]B)?");
 
     private final List<Event> events = new ArrayList<>();
 
@@ -75,8 +75,8 @@ public final class ExportYamlWriter {
     }
 
     private void addScalar(String text) {
-        events.add(
-                new ScalarEvent(Optional.empty(), Optional.empty(), new ImplicitTuple(true, true), text, styleOf(text)));
+        events.add(new ScalarEvent(
+                Optional.empty(), Optional.empty(), new ImplicitTuple(true, true), text, styleOf(text)));
     }
 
     /** The library changes to double quotes where the chosen style cannot hold the text. */

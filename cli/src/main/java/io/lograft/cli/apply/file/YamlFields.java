@@ -1,11 +1,11 @@
 package io.lograft.cli.apply.file;
 
+import io.lograft.cli.TypoSuggester;
 import io.lograft.cli.apply.model.FilePosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import io.lograft.cli.TypoSuggester;
 
 /** A map of a file whose keys are fixed, such as a topic. An unknown key is a mistake, and a null counts as left out. */
 final class YamlFields {

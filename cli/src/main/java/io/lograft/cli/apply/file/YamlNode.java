@@ -31,7 +31,8 @@ sealed interface YamlNode {
             case Items _ -> throw position().mistake(what + " must be one value, and not a list");
             case Mapping _ ->
                 throw position()
-                        .mistake(what + " must be one value, and not a map; a colon with a space after it needs quotes");
+                        .mistake(
+                                what + " must be one value, and not a map; a colon with a space after it needs quotes");
         };
     }
 

@@ -1,32 +1,32 @@
 package io.lograft.cli.apply.file;
 
-import org.snakeyaml.engine.v2.events.AliasEvent;
-import org.snakeyaml.engine.v2.common.Anchor;
-import java.util.ArrayList;
 import io.lograft.cli.CliFailure;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.DocumentStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
 import io.lograft.cli.apply.model.FilePosition;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import java.util.Locale;
 import java.util.Map;
-import org.snakeyaml.engine.v2.events.MappingEndEvent;
-import org.snakeyaml.engine.v2.events.MappingStartEvent;
-import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.events.NodeEvent;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.DocumentStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingEndEvent;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.events.SequenceEndEvent;
-import java.util.Set;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
@@ -114,7 +114,9 @@ final class YamlTreeParser {
         YamlNode node = event instanceof ScalarEvent scalar
                 ? scalar(scalar, position)
                 : collection((CollectionStartEvent) event, position, depth);
-        ((NodeEvent) event).getAnchor().ifPresent(name -> anchors.put(name, new Anchored(node, valueCount - countBefore)));
+        ((NodeEvent) event)
+                .getAnchor()
+                .ifPresent(name -> anchors.put(name, new Anchored(node, valueCount - countBefore)));
         return node;
     }
 
@@ -165,7 +167,8 @@ final class YamlTreeParser {
             String key = node(next, depth + 1).text("a key");
             YamlNode.Member former = members.put(key, new YamlNode.Member(position, node(events.next(), depth + 1)));
             if (former != null) {
-                throw position.mistake("the key '" + key + "' is already in line " + former.position().line());
+                throw position.mistake("the key '" + key + "' is already in line "
+                        + former.position().line());
             }
         }
         YamlNode.Member merged = members.remove(MERGE_KEY);

@@ -1,13 +1,13 @@
 package io.lograft.cli.apply.model;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import java.util.Set;
 import java.util.SortedMap;
-import io.lograft.model.TopicId;
 
 /**
  * The state of a cluster, as far as a run needs it.

@@ -3,11 +3,11 @@ package io.lograft.cli.apply.model;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
-import java.util.Locale;
-import java.util.Optional;
 import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
+import java.util.Locale;
+import java.util.Optional;
 
 /** The parts of a file that describe a cluster. */
 public enum DeclarationSection {

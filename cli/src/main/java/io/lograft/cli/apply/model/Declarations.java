@@ -1,15 +1,15 @@
 package io.lograft.cli.apply.model;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.model.SchemaDefinition;
 import java.util.List;
 import java.util.Map;
-import io.lograft.client.queue.NewQueue;
 import java.util.Optional;
 import java.util.OptionalInt;
-import io.lograft.model.SchemaDefinition;
 import java.util.Set;
 import java.util.SortedMap;
-import io.lograft.broker.schema.registry.SubjectName;
 import java.util.TreeMap;
 
 /**

@@ -1,12 +1,12 @@
 package io.lograft.cli.apply.model;
 
-import java.util.List;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
-import java.util.Set;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.SettingUnit;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** The settings that a file may have for the cluster, a topic or a queue, and how their values are compared and shown. */

@@ -19,10 +19,16 @@ public record ExportDocument(
         @Json.IfPresent Optional<List<ClientQuota>> quotas) {
     /** An entry of {@code topics}. */
     public record Topic(
-            String name, int partitions, int replicas, @Json.IfPresent Optional<Map<String, String>> config) {}
+            String name,
+            int partitions,
+            int replicas,
+            @Json.IfPresent Optional<Map<String, String>> config) {}
 
     /** An entry of {@code queues}. */
-    public record Queue(String name, List<String> topics, @Json.IfPresent Optional<Map<String, String>> config) {}
+    public record Queue(
+            String name,
+            List<String> topics,
+            @Json.IfPresent Optional<Map<String, String>> config) {}
 
     /** An entry of {@code subjects}. */
     public record Subject(

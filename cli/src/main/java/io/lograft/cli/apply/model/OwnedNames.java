@@ -3,12 +3,12 @@ package io.lograft.cli.apply.model;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
-import java.util.List;
-import java.util.Map;
 import io.lograft.access.Names;
 import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The names for which the files are complete, so that {@code --prune} may remove what they do not list. A pattern is a

@@ -1,30 +1,29 @@
 package io.lograft.cli.apply.plan;
 
-import io.lograft.cli.apply.model.FilePosition;
-
 import io.lograft.access.AccessEntry;
-import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.access.AccessRule;
-import java.util.ArrayList;
 import io.lograft.access.BlockedUser;
-import io.lograft.cli.CliFailure;
-import io.lograft.cli.apply.model.ClusterSnapshot;
-import java.util.stream.Collectors;
-import io.lograft.cli.apply.model.DeclarationSection;
-import io.lograft.cli.apply.model.Declarations;
-import io.lograft.model.ErrorCode;
-import java.util.HashSet;
-import io.lograft.model.InternalTopic;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import io.lograft.access.Names;
-import java.util.Optional;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
-import java.util.Set;
 import io.lograft.access.StoredPassword;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.metadata.access.AccessEntryValidator;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -92,7 +91,10 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
             AccessEntry present = unlisted.remove(entry.key());
             if (!entry.equals(present)) {
                 check(declared);
-                edits.add(new Edit(entry, Optional.of(declared.position()), present == null ? "add: " + entry : present + " -> " + entry));
+                edits.add(new Edit(
+                        entry,
+                        Optional.of(declared.position()),
+                        present == null ? "add: " + entry : present + " -> " + entry));
             }
         }
         for (AccessEntry entry : unlisted.values()) {
@@ -185,11 +187,14 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
             return;
         }
         Map<Boolean, List<AccessEntry>> byRemoval = edits.stream()
-                .collect(Collectors.partitioningBy(Edit::isRemoval, Collectors.mapping(Edit::entry, Collectors.toList())));
+                .collect(Collectors.partitioningBy(
+                        Edit::isRemoval, Collectors.mapping(Edit::entry, Collectors.toList())));
         ApplyStep step = ApplyStep.of(
                         new ApplyChange.AlterAccess(byRemoval.get(false), byRemoval.get(true)),
                         "change roles, ACLs and quotas")
                 .withDetails(edits.stream().map(Edit::text).toList());
-        plan.add(ApplyPlanBuilder.Phase.ACCESS, edits.getFirst().position().map(step::at).orElse(step));
+        plan.add(
+                ApplyPlanBuilder.Phase.ACCESS,
+                edits.getFirst().position().map(step::at).orElse(step));
     }
 }

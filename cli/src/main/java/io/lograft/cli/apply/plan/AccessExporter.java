@@ -1,29 +1,29 @@
 package io.lograft.cli.apply.plan;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.access.AccessRule;
-import java.util.ArrayList;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.access.RoleMember;
+import io.lograft.cli.apply.model.ExportDocument;
+import io.lograft.metadata.access.AccessEntryValidator;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import io.lograft.cli.apply.model.ExportDocument;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import io.lograft.access.Names;
-import io.lograft.access.Operation;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import io.lograft.access.Quota;
-import io.lograft.access.Resource;
-import io.lograft.access.RoleMember;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Exports role members, ACLs and quotas. ACLs that differ only in their operation or resource share an entry.
@@ -55,9 +55,8 @@ record AccessExporter(List<AccessEntry> entries, List<String> omissions) {
     List<ExportDocument.Acl> acls() {
         Map<AclGroup, SortedMap<String, Set<Operation>>> groups = new LinkedHashMap<>();
         for (AccessRule rule : exportable(AccessRule.class)) {
-            Optional<String> pattern = hasShortForm(rule)
-                    ? Optional.empty()
-                    : Optional.of(rule.isPrefix() ? "prefixed" : "literal");
+            Optional<String> pattern =
+                    hasShortForm(rule) ? Optional.empty() : Optional.of(rule.isPrefix() ? "prefixed" : "literal");
             String resource = pattern.isEmpty()
                     ? rule.resources()
                     : rule.resource().type().name().toLowerCase(Locale.ROOT).replace('_', '-') + ":"
@@ -70,8 +69,9 @@ record AccessExporter(List<AccessEntry> entries, List<String> omissions) {
         List<ExportDocument.Acl> acls = new ArrayList<>();
         groups.forEach((group, operationsByResource) -> {
             Map<Set<Operation>, List<String>> resources = new LinkedHashMap<>();
-            operationsByResource.forEach((resource, operations) ->
-                    resources.computeIfAbsent(operations, _ -> new ArrayList<>()).add(resource));
+            operationsByResource.forEach((resource, operations) -> resources
+                    .computeIfAbsent(operations, _ -> new ArrayList<>())
+                    .add(resource));
             resources.forEach((operations, names) -> acls.add(acl(group, operations, names)));
         });
         return acls;
@@ -107,7 +107,9 @@ record AccessExporter(List<AccessEntry> entries, List<String> omissions) {
                 limits.computeIfAbsent(quota.owner(), _ -> new TreeMap<>())
                         .put(
                                 quota.kind().word(),
-                                BigDecimal.valueOf(quota.value()).stripTrailingZeros().toPlainString());
+                                BigDecimal.valueOf(quota.value())
+                                        .stripTrailingZeros()
+                                        .toPlainString());
             }
         }
         return limits.entrySet().stream()

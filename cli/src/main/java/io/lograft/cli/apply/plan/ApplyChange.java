@@ -1,13 +1,13 @@
 package io.lograft.cli.apply.plan;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.client.NewTopic;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
-import io.lograft.client.queue.NewQueue;
-import io.lograft.client.NewTopic;
-import io.lograft.model.SchemaDefinition;
 import java.util.Set;
-import io.lograft.model.TopicId;
 
 /** One request to the cluster. The name of each record, in lower case and with dashes, is its action in the JSON output. */
 public sealed interface ApplyChange {

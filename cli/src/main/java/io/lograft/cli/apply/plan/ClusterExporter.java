@@ -1,18 +1,18 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.ArrayList;
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.cli.apply.model.ExportDocument;
+import io.lograft.model.ReplacedNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.lograft.model.ReplacedNames;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Turns a snapshot into the file that gives an empty cluster the same state. The order of the result is fixed. */
 public final class ClusterExporter {
@@ -44,7 +44,8 @@ public final class ClusterExporter {
         return new Export(document, List.copyOf(exporter.omissions));
     }
 
-    private static <T> Optional<T> section(Set<DeclarationSection> wanted, DeclarationSection one, Supplier<T> content) {
+    private static <T> Optional<T> section(
+            Set<DeclarationSection> wanted, DeclarationSection one, Supplier<T> content) {
         return wanted.contains(one) ? Optional.of(content.get()) : Optional.empty();
     }
 

@@ -1,19 +1,19 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.ArrayList;
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import io.lograft.cli.apply.model.OwnedNames;
-import java.util.function.Predicate;
-import io.lograft.metadata.setting.SettingTable;
-import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.setting.TopicPolicySettingTable;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Plans the settings of all brokers, in up to two steps around those of the topics.
@@ -77,7 +77,8 @@ record ClusterSettingsPlanner(Declarations files, ClusterSnapshot cluster, Apply
         ApplyStep step = ApplyStep.of(
                         new ApplyChange.AlterSettings(part.set(), part.remove()), "change the settings of all brokers")
                 .withDetails(part.details(cluster.settings().effective()))
-                .withLosses(part.keys().flatMap(key -> losses(part, key).stream()).toList())
+                .withLosses(
+                        part.keys().flatMap(key -> losses(part, key).stream()).toList())
                 .withWarnings(part.unitWarnings());
         plan.add(
                 phase,

@@ -2,10 +2,10 @@ package io.lograft.cli.apply.plan;
 
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclaredSettings;
-import java.util.Map;
 import io.lograft.client.queue.NewQueue;
-import java.util.Optional;
 import io.lograft.metadata.setting.Setting;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

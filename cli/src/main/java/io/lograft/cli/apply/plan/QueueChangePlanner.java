@@ -1,26 +1,26 @@
 package io.lograft.cli.apply.plan;
 
-import io.lograft.model.Amount;
-import java.util.ArrayList;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
-import io.lograft.metadata.control.DynamicSettings;
-import io.lograft.model.ErrorCode;
 import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueKeys;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.lograft.client.queue.NewQueue;
-import io.lograft.cli.apply.model.OwnedNames;
-import io.lograft.client.queue.QueueKeys;
-import io.lograft.metadata.setting.QueueSettingTable;
-import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.Set;
-import io.lograft.metadata.command.SettingsOwner;
 import java.util.stream.Stream;
 
 /** Plans the creation, change and deletion of queues. */
@@ -114,7 +114,8 @@ record QueueChangePlanner(
         Map<String, String> wanted = Declarations.plain(queue.config());
         Map<String, String> defaults = NewQueue.of(queue.name()).defaults();
         List<String> removed = new ArrayList<>();
-        for (String key : NewQueueDefaults.deviations(present, cluster.settings()).keySet()) {
+        for (String key :
+                NewQueueDefaults.deviations(present, cluster.settings()).keySet()) {
             if (!wanted.containsKey(key)
                     && !key.equals(QueueKeys.DEAD_LETTER_TOPIC)
                     && plan.mayPrune("setting " + key + " of queue " + queue.name())) {

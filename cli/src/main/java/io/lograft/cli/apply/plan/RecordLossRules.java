@@ -1,18 +1,17 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
-import java.util.ArrayList;
 import io.lograft.cli.apply.model.DeclaredSettings;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.Setting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.lograft.metadata.setting.RemoteStorageSettingTable;
-import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.Set;
-import io.lograft.metadata.setting.Setting;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the changes of settings that can delete records. Values are plain and stand under their topic keys. An unknown
@@ -34,12 +33,16 @@ final class RecordLossRules {
                     RetentionSettingTable.CLEANER_LAG_MIN,
                     RetentionSettingTable.COMPACT,
                     "overwritten records older than"),
-            new Limit(RetentionSettingTable.CLEANER_TOMBSTONES, RetentionSettingTable.COMPACT, "tombstones older than"));
+            new Limit(
+                    RetentionSettingTable.CLEANER_TOMBSTONES, RetentionSettingTable.COMPACT, "tombstones older than"));
 
     /** For each setting that a topic can inherit and that can delete records, a value that deletes none. */
     static final Map<String, String> VALUES_THAT_KEEP_ALL = Stream.concat(
                     Stream.of(Map.entry(POLICY, "")),
-                    LIMITS.stream().map(limit -> Map.entry(limit.setting().topicKey(), limit.setting().allows("-1") ? "-1" : Long.toString(Long.MAX_VALUE))))
+                    LIMITS.stream()
+                            .map(limit -> Map.entry(
+                                    limit.setting().topicKey(),
+                                    limit.setting().allows("-1") ? "-1" : Long.toString(Long.MAX_VALUE))))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private record Limit(Setting<Long> setting, String policy, String deleted) {
@@ -107,7 +110,8 @@ final class RecordLossRules {
     }
 
     private static Set<String> policy(Map<String, String> values, Set<String> ifUnknown) {
-        return new TreeSet<>(RetentionSettingTable.CLEANUP_POLICY.ofTopic(values).orElse(ifUnknown));
+        return new TreeSet<>(
+                RetentionSettingTable.CLEANUP_POLICY.ofTopic(values).orElse(ifUnknown));
     }
 
     private static boolean isOn(Map<String, String> values, String key) {

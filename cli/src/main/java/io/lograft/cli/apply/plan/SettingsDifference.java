@@ -1,21 +1,22 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.Collection;
 import io.lograft.cli.apply.model.DeclaredSettings;
+import io.lograft.model.SettingUnit;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import io.lograft.model.SettingUnit;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The settings to set and to remove, for the cluster, a topic or a queue. Values are in their plain form. */
 record SettingsDifference(DeclaredSettings kind, SortedMap<String, String> set, SortedSet<String> remove) {
     /** Returns the declared values that differ from the present ones. It removes nothing. */
-    static SettingsDifference toReach(DeclaredSettings kind, Map<String, String> declared, Map<String, String> present) {
+    static SettingsDifference toReach(
+            DeclaredSettings kind, Map<String, String> declared, Map<String, String> present) {
         SortedMap<String, String> set = new TreeMap<>(declared);
         set.entrySet().removeIf(one -> kind.isSame(one.getKey(), one.getValue(), present.get(one.getKey())));
         return new SettingsDifference(kind, set, new TreeSet<>());

@@ -1,37 +1,37 @@
 package io.lograft.cli.apply.plan;
 
-import io.lograft.model.Amount;
-import java.util.ArrayList;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import java.util.Comparator;
-import io.lograft.cli.apply.model.DeclarationSection;
-import io.lograft.cli.apply.model.Declarations;
-import io.lograft.cli.apply.model.FilePosition;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import io.lograft.cli.apply.model.OwnedNames;
-import io.lograft.model.SchemaDefinition;
 import io.lograft.broker.schema.registry.SchemaDeletionRequest;
-import io.lograft.model.SchemaReference;
 import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SchemaSearch;
-import io.lograft.model.SchemaVersion;
-import java.util.Set;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectConfigChange;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
-import java.util.function.Supplier;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.cli.apply.model.FilePosition;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.model.Amount;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import io.lograft.model.SchemaVersion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Plans the changes of the schema registry. It runs each on a copy of the registry, with the broker's own rules. So it
@@ -81,7 +81,8 @@ final class SubjectChangePlanner {
             wanted.putIfAbsent(SubjectSettings.COMPATIBILITY, "");
         }
         for (String key : new TreeSet<>(registry.settingsOf(subject.name()).keySet())) {
-            if (!wanted.containsKey(key) && plan.mayPrune("setting " + key + " of " + subject.name().title())) {
+            if (!wanted.containsKey(key)
+                    && plan.mayPrune("setting " + key + " of " + subject.name().title())) {
                 wanted.put(key, "");
             }
         }
@@ -156,7 +157,8 @@ final class SubjectChangePlanner {
         if (count > 0 && reference.version().isEmpty()) {
             int index = reference.index().orElse(count);
             number = registerUpTo(target, index).get(index - 1);
-        } else if (count > 0 && registry.version(new SubjectAndVersion(name, number)).isEmpty()) {
+        } else if (count > 0
+                && registry.version(new SubjectAndVersion(name, number)).isEmpty()) {
             registerUpTo(target, count);
         }
         return new SchemaReference(reference.name(), reference.subject(), number);
@@ -171,7 +173,11 @@ final class SubjectChangePlanner {
         String level = registry.settingsOf(name).getOrDefault(SubjectSettings.COMPATIBILITY, "");
         boolean hasOwnLevel = version.compatibility().isPresent() && !isRegistered(name, version, definition);
         if (hasOwnLevel) {
-            configure(subject, Map.of(SubjectSettings.COMPATIBILITY, version.compatibility().get()));
+            configure(
+                    subject,
+                    Map.of(
+                            SubjectSettings.COMPATIBILITY,
+                            version.compatibility().get()));
         }
         SchemaRegistryWriteResult<SchemaVersion> result = decide(
                 version.position(), () -> new SchemaRegistrationRequest(name, definition).decide(registry, parser));
@@ -189,20 +195,23 @@ final class SubjectChangePlanner {
     }
 
     private boolean isRegistered(SubjectName name, Declarations.Schema version, SchemaDefinition definition) {
-        return located(version.position(), () -> SchemaSearch.byContent(
-                        registry,
-                        registry.versionsOf(name).stream()
-                                .filter(SchemaSearch.VersionFilter.LIVE)
-                                .toList(),
-                        SchemaSearch.normalized(registry, name.context(), definition),
-                        parser)
-                .isPresent());
+        return located(
+                version.position(),
+                () -> SchemaSearch.byContent(
+                                registry,
+                                registry.versionsOf(name).stream()
+                                        .filter(SchemaSearch.VersionFilter.LIVE)
+                                        .toList(),
+                                SchemaSearch.normalized(registry, name.context(), definition),
+                                parser)
+                        .isPresent());
     }
 
     /** Deletes in rounds, because a subject can go only after those that refer to it. */
     private void prune() {
         Map<SubjectName, String> remaining = new TreeMap<>();
-        for (SchemaRegistryRecord.Version latest : SchemaSearch.latestOfEach(registry, SchemaSearch.VersionFilter.LIVE)) {
+        for (SchemaRegistryRecord.Version latest :
+                SchemaSearch.latestOfEach(registry, SchemaSearch.VersionFilter.LIVE)) {
             SubjectName name = latest.name().subject();
             if (files.has(DeclarationSection.SUBJECTS)
                     && files.owned().has(OwnedNames.Kind.SUBJECTS, name.toString())
@@ -235,7 +244,8 @@ final class SubjectChangePlanner {
         return Optional.empty();
     }
 
-    private <T> SchemaRegistryWriteResult<T> decide(FilePosition position, Supplier<SchemaRegistryWriteResult<T>> rule) {
+    private <T> SchemaRegistryWriteResult<T> decide(
+            FilePosition position, Supplier<SchemaRegistryWriteResult<T>> rule) {
         SchemaRegistryWriteResult<T> result = located(position, rule);
         registry = registry.apply(result.records());
         return result;

@@ -1,22 +1,22 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.ArrayList;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import io.lograft.cli.apply.model.ExportDocument;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import io.lograft.model.SchemaDefinition;
-import io.lograft.model.SchemaReference;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord;
 import io.lograft.broker.schema.registry.SchemaSearch;
-import java.util.SortedSet;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectCompatibilityChecker;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.cli.apply.model.ExportDocument;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

@@ -1,37 +1,35 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.SortedSet;
-
-import io.lograft.model.Amount;
-import java.util.ArrayList;
+import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.model.ClusterSnapshot;
-import java.util.stream.Collectors;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
-import io.lograft.metadata.control.DurabilityDefaults;
-import io.lograft.model.ErrorCode;
-import io.lograft.metadata.command.Feature;
-import java.util.HashMap;
-import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
-import java.util.List;
-import java.util.Map;
-import io.lograft.client.NewTopic;
-import java.util.Optional;
 import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.client.NewTopic;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
-import io.lograft.model.ReplacedNames;
 import io.lograft.metadata.setting.RetentionSettingTable;
-import java.util.Set;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
-import io.lograft.metadata.control.TopicNameAndConfigValidator;
-import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.ReplacedNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Plans the creation, change and deletion of topics.
@@ -156,7 +154,8 @@ record TopicChangePlanner(
 
     private boolean isAlwaysStored(String key) {
         return !Feature.SETTING_LAYERS.isSupportedAt(cluster.metadataVersion())
-                && DurabilityDefaults.SETTINGS.stream().anyMatch(one -> one.topicKey().equals(key));
+                && DurabilityDefaults.SETTINGS.stream()
+                        .anyMatch(one -> one.topicKey().equals(key));
     }
 
     /** The brokers fit a dead-letter topic's settings to its queue, and derive a flush mode from {@code flush.ms}. */
@@ -196,13 +195,16 @@ record TopicChangePlanner(
         Map<String, String> suspended = new TreeMap<>();
         RecordLossRules.VALUES_THAT_KEEP_ALL.forEach((key, keepsAll) -> {
             Setting<?> setting = SettingTable.ofTopics().get(key);
-            Optional<String> former = Optional.ofNullable(cluster.settings().effective().get(setting.key()));
+            Optional<String> former =
+                    Optional.ofNullable(cluster.settings().effective().get(setting.key()));
             Optional<String> next = Optional.ofNullable(defaults.set().get(setting.key()));
-            boolean inherits =
-                    config.remove().contains(key) || !(present.own().containsKey(key) || config.set().containsKey(key));
+            boolean inherits = config.remove().contains(key)
+                    || !(present.own().containsKey(key) || config.set().containsKey(key));
             boolean isUndecided =
                     defaults.remove().contains(setting.key()) || (key.equals(CLEANUP_POLICY) && next.isPresent());
-            if (inherits && isUndecided && !RecordLossRules.ofDefault(setting, former, next).isEmpty()) {
+            if (inherits
+                    && isUndecided
+                    && !RecordLossRules.ofDefault(setting, former, next).isEmpty()) {
                 suspended.put(setting.key(), keepsAll);
                 meanwhile.put(key, former.orElse(keepsAll));
                 atBest.put(key, next.orElse(keepsAll));
@@ -224,8 +226,8 @@ record TopicChangePlanner(
     private Map<String, String> effectiveAfter(ClusterSnapshot.Topic present, SettingsDifference config) {
         Map<String, String> after = new HashMap<>(present.effective());
         SettingTable.ofTopics().forEach((key, setting) -> {
-            boolean inheritsChange =
-                    !present.own().containsKey(key) && defaults.keys().anyMatch(setting.keys().broker()::equals);
+            boolean inheritsChange = !present.own().containsKey(key)
+                    && defaults.keys().anyMatch(setting.keys().broker()::equals);
             if (inheritsChange || config.remove().contains(key)) {
                 after.compute(key, (_, _) -> inherited(setting).orElse(null));
             }
@@ -268,7 +270,9 @@ record TopicChangePlanner(
     }
 
     Optional<Declarations.Topic> declared(String name) {
-        return files.topics().stream().filter(topic -> topic.name().equals(name)).findFirst();
+        return files.topics().stream()
+                .filter(topic -> topic.name().equals(name))
+                .findFirst();
     }
 
     /** Returns a topic's present or inherited settings with the declared ones on top; empty if it will not exist. */

@@ -1,27 +1,28 @@
 package io.lograft.cli.apply.file;
 
-import java.io.ByteArrayInputStream;
-import java.nio.charset.Charset;
-import io.lograft.cli.CliFailure;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.lograft.cli.apply.model.Declarations;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.lograft.access.RoleMember;
-import io.lograft.model.SchemaDefinition;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.access.RoleMember;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.model.SchemaDefinition;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as people and their tools write them, and the messages for their mistakes. */
 class DeclarationFileReaderTest {
@@ -92,7 +93,8 @@ class DeclarationFileReaderTest {
 
     @Test
     void aFolderGivesItsFilesAndNotThoseBelowIt() throws IOException {
-        Files.writeString(Files.createDirectory(directory.resolve("schemas")).resolve("order.json"), "{\"type\":\"object\"}");
+        Files.writeString(
+                Files.createDirectory(directory.resolve("schemas")).resolve("order.json"), "{\"type\":\"object\"}");
         Files.writeString(directory.resolve("a.YML"), "subjects: [{name: s, file: schemas/order.json}]");
         Files.writeString(directory.resolve("b.json"), "{\"topics\": [{\"name\": \"t\"}]}");
         Files.writeString(directory.resolve("README.md"), "# Topics: [");
@@ -150,7 +152,9 @@ class DeclarationFileReaderTest {
             """)
     void aMistakeIsNamedWithItsLine(String text, String message) throws IOException {
         Path file = Files.writeString(directory.resolve("f.yaml"), text.replace(";", "\r\n"));
-        assertThatThrownBy(() -> read(file)).isInstanceOf(CliFailure.class).hasMessageStartingWith(file + ":" + message);
+        assertThatThrownBy(() -> read(file))
+                .isInstanceOf(CliFailure.class)
+                .hasMessageStartingWith(file + ":" + message);
     }
 
     @Test

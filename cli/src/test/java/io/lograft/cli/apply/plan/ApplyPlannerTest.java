@@ -1,30 +1,33 @@
 package io.lograft.cli.apply.plan;
 
-import io.lograft.access.AccessEntry;
-import io.lograft.access.AccessRule;
-import io.lograft.cli.CliFailure;
-import io.lograft.cli.apply.model.ClusterSnapshot;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.lograft.cli.apply.model.DeclarationSection;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import io.lograft.access.Operation;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.lograft.access.Quota;
-import io.lograft.access.Resource;
-import io.lograft.access.RoleMember;
-import java.util.Set;
-import java.util.stream.Stream;
-import io.lograft.broker.text.TerminalEscaper;
-import org.junit.jupiter.api.Test;
-import io.lograft.model.TopicId;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.access.RoleMember;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Single plans: what they refuse, what they keep, and what they warn of. */
+@Tag("slow")
 class ApplyPlannerTest {
     private static final String INT = "'\"int\"'";
     private static final String STRING = "'\"string\"'";
@@ -147,8 +150,8 @@ class ApplyPlannerTest {
 
     @Test
     void aSectionThatNoFileHasIsNotPruned() {
-        ModelCluster cluster = ModelCluster.of(
-                "{topics: [{name: t}], acls: [{principal: 'Role:r', deny: read, resources: t}]}");
+        ModelCluster cluster =
+                ModelCluster.of("{topics: [{name: t}], acls: [{principal: 'Role:r', deny: read, resources: t}]}");
         assertThat(cluster.plan("{owns: {topics: '*', roles: '*'}, roles: []}", PruneMode.ALL)
                         .steps())
                 .isEmpty();
@@ -184,7 +187,8 @@ class ApplyPlannerTest {
                   - {name: a, schema: '{"type":"fixed","name":"A","size":1}'}
                   - {name: b, schema: '["null","A"]', references: [{name: A, subject: a}]}
                 """);
-        assertThat(cluster.plan("{owns: {subjects: a}, subjects: []}", PruneMode.ALL).steps())
+        assertThat(cluster.plan("{owns: {subjects: a}, subjects: []}", PruneMode.ALL)
+                        .steps())
                 .isEmpty();
         assertThat(cluster.plan("{owns: {subjects: [a, b]}, subjects: []}", PruneMode.ALL)
                         .steps())
@@ -200,7 +204,9 @@ class ApplyPlannerTest {
                   - {name: b, schema: %s, references: [{name: a, subject: a, version: 3}]}
                 """.formatted(INT, STRING, INT));
         source.deleteVersion("a", 1);
-        source.apply("subjects: [{name: a, config: {mode: READONLY}}, {name: ':.:', config: {mode: READONLY}}]", PruneMode.ALL);
+        source.apply(
+                "subjects: [{name: a, config: {mode: READONLY}}, {name: ':.:', config: {mode: READONLY}}]",
+                PruneMode.ALL);
         String export = source.export();
         assertThat(export).contains("compatibility: NONE", "index: 2", "mode: READONLY");
         ModelCluster target = new ModelCluster();
@@ -223,7 +229,9 @@ class ApplyPlannerTest {
         usable.forEach(entry -> cluster.access.put(entry.key(), entry));
         AccessRule useless = new AccessRule("Team:a", "*", Operation.READ, Resource.topic("t"), false, false);
         cluster.access.put(useless.key(), useless);
-        assertThat(ModelCluster.of(TerminalEscaper.escapeLines(cluster.export())).access.values())
+        assertThat(ModelCluster.of(TerminalEscaper.escapeLines(cluster.export()))
+                        .access
+                        .values())
                 .containsExactlyInAnyOrderElementsOf(usable);
         assertThat(ClusterExporter.export(cluster.snapshot(), Set.of(DeclarationSection.ACLS))
                         .omissions())

@@ -1,29 +1,31 @@
 package io.lograft.cli.apply.plan;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lograft.access.AccessEntry;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.access.RoleMember;
 import io.lograft.broker.access.AclEvaluator;
-import java.util.ArrayList;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.OwnedNames;
+import io.lograft.testing.TestSeeds;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.Map;
-import org.junit.jupiter.params.provider.MethodSource;
-import io.lograft.access.Operation;
-import io.lograft.cli.apply.model.OwnedNames;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.Random;
-import io.lograft.access.Resource;
-import io.lograft.access.RoleMember;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import io.lograft.testing.TestSeeds;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The promises of {@code apply} and {@code export}, for random pairs of an old and a new file. */
 @Tag("seeded")
+@Tag("slow")
 class ApplyPropertiesTest {
     private static final int CASES = 15;
 
@@ -52,7 +54,9 @@ class ApplyPropertiesTest {
     @MethodSource("seeds")
     void aSecondRunHasNoStep(long seed) {
         forEachCase(seed, (cluster, file, mode) -> {
-            assertThat(cluster.apply(file, mode).plan(file, mode).steps()).as(file).isEmpty();
+            assertThat(cluster.apply(file, mode).plan(file, mode).steps())
+                    .as(file)
+                    .isEmpty();
         });
     }
 

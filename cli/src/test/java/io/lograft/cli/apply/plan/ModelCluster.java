@@ -1,43 +1,46 @@
 package io.lograft.cli.apply.plan;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import io.lograft.cli.apply.model.ClusterSnapshot;
-import io.lograft.cli.apply.file.DeclarationParser;
-import io.lograft.cli.apply.model.DeclarationSection;
-import io.lograft.cli.apply.model.Declarations;
-import java.util.EnumSet;
-import io.lograft.cli.apply.file.ExportYamlWriter;
-import io.lograft.metadata.command.Feature;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import io.lograft.client.queue.NewQueue;
-import io.lograft.client.NewTopic;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.lograft.client.queue.QueueKeys;
-import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.broker.schema.registry.SchemaDeletionRequest;
 import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
-import java.util.Set;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
-import java.util.SortedMap;
-import java.util.stream.Stream;
 import io.lograft.broker.schema.registry.SubjectConfigChange;
 import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.cli.apply.file.DeclarationParser;
+import io.lograft.cli.apply.file.ExportYamlWriter;
+import io.lograft.cli.apply.model.ClusterSnapshot;
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.model.Declarations;
+import io.lograft.client.NewTopic;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueKeys;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.TopicId;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.Stream;
 
 /** A cluster in memory that takes the steps of plans. It fails a step whose preconditions do not hold. */
 final class ModelCluster {
-    private static final Map<String, String> BROKER_FILE = Map.of("log.retention.ms", "604800000", "flush.mode", "quorum");
+    private static final Map<String, String> BROKER_FILE =
+            Map.of("log.retention.ms", "604800000", "flush.mode", "quorum");
 
-    int metadataVersion = Stream.of(Feature.values()).mapToInt(Feature::version).max().orElseThrow();
+    int metadataVersion =
+            Stream.of(Feature.values()).mapToInt(Feature::version).max().orElseThrow();
     final SortedMap<String, String> settings = new TreeMap<>();
     final SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
     final SortedMap<String, ClusterSnapshot.Queue> queues = new TreeMap<>();
@@ -106,9 +109,10 @@ final class ModelCluster {
 
     private static Map<String, String> inherited(Map<String, Setting<?>> table, Map<String, String> brokers) {
         Map<String, String> values = new HashMap<>();
-        table.forEach((key, setting) -> Optional.ofNullable(brokers.get(setting.keys().broker()))
-                .or(setting::defaultText)
-                .ifPresent(value -> values.put(key, value)));
+        table.forEach(
+                (key, setting) -> Optional.ofNullable(brokers.get(setting.keys().broker()))
+                        .or(setting::defaultText)
+                        .ifPresent(value -> values.put(key, value)));
         return values;
     }
 
@@ -149,10 +153,15 @@ final class ModelCluster {
             }
             case ApplyChange.AddQueueTopics add -> {
                 ClusterSnapshot.Queue queue = queues.get(add.name());
-                put(add.name(), Stream.concat(queue.topics().stream(), add.topics().stream()).toList(), queue.settings());
+                put(
+                        add.name(),
+                        Stream.concat(queue.topics().stream(), add.topics().stream())
+                                .toList(),
+                        queue.settings());
                 prepareDeadLetters(add.name());
             }
-            case ApplyChange.DeleteQueue(String name) -> assertThat(queues.remove(name)).isNotNull();
+            case ApplyChange.DeleteQueue(String name) ->
+                assertThat(queues.remove(name)).isNotNull();
             case ApplyChange.AlterSubject alter ->
                 write(new SubjectConfigChange(SubjectName.parse(alter.name()), alter.changes(), true).decide(registry));
             case ApplyChange.RegisterSchema add -> {

@@ -1,14 +1,14 @@
 package io.lograft.cli.apply.plan;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.lograft.cli.apply.model.OwnedNames;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Writes random files over a few names, so that two of them overlap in every way. */
 record RandomDeclarations(Random random) {
@@ -45,7 +45,8 @@ record RandomDeclarations(Random random) {
         for (String name : names) {
             String config = map(
                     "retention.ms: " + one(List.of("7d", "604800000", "1h", "90d")),
-                    "cleanup.policy: " + one(List.of("delete", "compact", "[compact, delete]", "'delete,compact'", "''")),
+                    "cleanup.policy: "
+                            + one(List.of("delete", "compact", "[compact, delete]", "'delete,compact'", "''")),
                     "min.cleanable.dirty.ratio: " + one(List.of("0.5", "0.50", "0.1")));
             entries.add("{name: '%s', partitions: %d, config: %s}"
                     .formatted(name, partitionCountMin + random.nextInt(2), config));
@@ -90,11 +91,11 @@ record RandomDeclarations(Random random) {
     }
 
     private String versions(String record, String moreFields, String references) {
-        String version = "{schema: '{\"type\":\"record\",\"name\":\"%s\",\"fields\":"
-                + "[{\"name\":\"f%d\",\"type\":\"int\",\"default\":0}%s]}'%s}";
         int first = random.nextInt(3);
         return IntStream.rangeClosed(first, first + random.nextInt(2))
-                .mapToObj(field -> version.formatted(record, field, moreFields, references))
+                .mapToObj(field -> "{schema: '{\"type\":\"record\",\"name\":\"" + record + "\",\"fields\":"
+                        + "[{\"name\":\"f" + field + "\",\"type\":\"int\",\"default\":0}" + moreFields + "]}'"
+                        + references + "}")
                 .collect(Collectors.joining(", "));
     }
 
