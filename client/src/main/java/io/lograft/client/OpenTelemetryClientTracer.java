@@ -39,7 +39,9 @@ final class OpenTelemetryClientTracer implements ClientTracer {
         TextMapPropagator propagator = openTelemetry.getPropagators().getTextMapPropagator();
         this.carrier = new OpenTelemetryHeaders(propagator);
         if (propagator.equals(TextMapPropagator.noop())
-                && !openTelemetry.getTracerProvider().equals(OpenTelemetry.noop().getTracerProvider())) {
+                && !openTelemetry
+                        .getTracerProvider()
+                        .equals(OpenTelemetry.noop().getTracerProvider())) {
             LOG.warn("this OpenTelemetry has no propagator, so records will carry no trace to their handlers;"
                     + " give its builder W3CTraceContextPropagator with setPropagators");
         }

@@ -12,6 +12,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.group.GroupListing;
+import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -67,6 +68,7 @@ record ClusterSnapshotReader(Admin admin) {
                         ? new TreeMap<>()
                         : queues(
                                 name -> ownsTopics || queues.contains(name) || owned.has(OwnedNames.Kind.QUEUES, name)),
+                ownsTopics && maySeeAllQueues(),
                 new SchemaRegistrySnapshotReader(admin.schemas()).readFor(files),
                 access);
     }
@@ -84,6 +86,7 @@ record ClusterSnapshotReader(Admin admin) {
                 sections.contains(DeclarationSection.SETTINGS) ? settings(cluster) : settingsIfAllowed(cluster),
                 sections.contains(DeclarationSection.TOPICS) ? topicsWithVisibleSettings() : new TreeMap<>(),
                 sections.contains(DeclarationSection.QUEUES) ? queues(_ -> true) : new TreeMap<>(),
+                false,
                 hasSchemas ? new SchemaRegistrySnapshotReader(admin.schemas()).readAll() : SchemaRegistryImage.EMPTY,
                 access);
     }
@@ -96,14 +99,7 @@ record ClusterSnapshotReader(Admin admin) {
 
     /** The settings only make a plan more exact, by the defaults that topics and queues inherit. */
     private ClusterSnapshot.Settings settingsIfAllowed(ClusterDescription cluster) {
-        try {
-            return settings(cluster);
-        } catch (LograftException refused) {
-            if (!refused.code().isDenial()) {
-                throw refused;
-            }
-            return ClusterSnapshot.Settings.UNKNOWN;
-        }
+        return unlessDenied(() -> settings(cluster)).orElse(ClusterSnapshot.Settings.UNKNOWN);
     }
 
     /** A broker shows only the value that wins, so further brokers are asked for the keys that it overrides. */
@@ -225,8 +221,32 @@ record ClusterSnapshotReader(Admin admin) {
                                 queue.name(),
                                 queue.topics(),
                                 queue.settings(),
-                                queue.workers().size())));
+                                queue.workers().size(),
+                                isMissing(queue.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "")))));
         return queues;
+    }
+
+    /** Brokers list all queues to a user who may describe the cluster, which is the right to list ACLs too. */
+    private boolean maySeeAllQueues() {
+        return unlessDenied(() -> admin.access().entries()).isPresent();
+    }
+
+    private boolean isMissing(String topic) {
+        return !topic.isEmpty()
+                && unlessDenied(() -> unless(ErrorCode.UNKNOWN_TOPIC, () -> admin.describeTopics(List.of(topic)))
+                                .isEmpty())
+                        .orElse(false);
+    }
+
+    private static <T> Optional<T> unlessDenied(Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (LograftException refused) {
+            if (!refused.code().isDenial()) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Returns the result of a call, or empty if it fails with the code that means "does not exist". */

@@ -175,8 +175,9 @@ public final class AccessEntryValidator {
 
     private static Optional<String> groupFault(String group) {
         return faultIf(
-                group.isEmpty() || group.equals(Names.ANY),
-                "write Group:NAME with the name of one group; an ACL for User:* applies to all users");
+                        group.isEmpty() || group.equals(Names.ANY),
+                        "write Group:NAME with the name of one group; an ACL for User:* applies to all users")
+                .or(() -> faultIf(group.startsWith(" "), "write Group:NAME without a space after the colon"));
     }
 
     private static Optional<String> notAUserFault(String user) {

@@ -71,8 +71,8 @@ public final class DeclarationParser {
                 OWNS,
                 Stream.of(OwnedNames.Kind.values()).map(OwnedNames.Kind::word).toList());
         for (OwnedNames.Kind kind : OwnedNames.Kind.values()) {
-            for (YamlNode item : fields.items(kind.word())) {
-                String pattern = item.text("an owned name");
+            for (YamlNode item : fields.names(kind.word())) {
+                String pattern = item.text("an owned name").replaceFirst("^" + kind.optionalPrefix(), "");
                 if (!pattern.matches("[^*]+\\*?|\\*")) {
                     throw item.position().mistake("'" + pattern + "' is neither a name nor a prefix that ends with *");
                 }

@@ -22,8 +22,6 @@ import java.util.regex.Pattern;
 
 /** Reads the roles, ACLs and quotas of the files. It refuses each entry that could never match a request. */
 final class DeclaredAccessParser {
-    private static final String GROUP = "Group:";
-
     /** The broker would take these beginnings as a part of a user's name. */
     private static final Pattern PRINCIPAL_TYPE = Pattern.compile("(?i)(user|role|group):");
 
@@ -48,16 +46,16 @@ final class DeclaredAccessParser {
         String role = fields.text("name").replaceFirst("^" + Names.ROLE, "");
         names.add("role " + role, fields.position());
         roles.add(role);
-        for (YamlNode member : fields.items("members")) {
+        for (YamlNode member : fields.names("members")) {
             add(member.position(), () -> new RoleMember(role, member(member.text("a member"))));
         }
     }
 
     private static String member(String written) {
         boolean isValid = written.startsWith(Names.USER)
-                ? !Names.user(written).startsWith(GROUP)
-                : written.startsWith(GROUP)
-                        ? !written.equals(GROUP)
+                ? !Names.user(written).startsWith(Names.GROUP)
+                : written.startsWith(Names.GROUP)
+                        ? !written.equals(Names.GROUP)
                         : !PRINCIPAL_TYPE.matcher(written).lookingAt();
         if (!isValid) {
             throw new IllegalArgumentException("a member is NAME, User:NAME or Group:NAME, and not '" + written + "'");
@@ -72,13 +70,13 @@ final class DeclaredAccessParser {
             throw fields.position().mistake("an ACL needs either 'allow' or 'deny', with its operations");
         }
         String principal = principal(fields);
-        String host = fields.optionalText("host").orElse(Names.ANY);
-        Optional<String> pattern = fields.optionalText("pattern");
+        String host = fields.textIfNamed("host").orElse(Names.ANY);
+        Optional<String> pattern = fields.textIfNamed("pattern");
         List<Operation> operations = operations(fields.items(fields.has("deny") ? "deny" : "allow"));
         if (operations.isEmpty() || fields.items("resources").isEmpty()) {
             throw fields.position().mistake("an ACL needs at least one operation, and at least one of 'resources'");
         }
-        for (YamlNode resource : fields.items("resources")) {
+        for (YamlNode resource : fields.names("resources")) {
             for (Operation operation : operations) {
                 add(resource.position(), () -> {
                     AccessRule rule = rule(principal, operation, resource.text("a resource"), pattern);
@@ -94,7 +92,7 @@ final class DeclaredAccessParser {
         if (!principal.equals(written) && PRINCIPAL_TYPE.matcher(written).lookingAt()) {
             throw fields.position()
                     .mistake("a principal is NAME, User:NAME or Role:NAME, and not '" + written + "'"
-                            + (written.startsWith(GROUP) ? "; make the group a member of a role" : ""));
+                            + (written.startsWith(Names.GROUP) ? "; make the group a member of a role" : ""));
         }
         return principal;
     }
@@ -130,12 +128,12 @@ final class DeclaredAccessParser {
                 || fields.members("config").isEmpty()) {
             throw fields.position().mistake("a quota needs 'user', 'clientId' or both, and its limits in 'config'");
         }
-        String user = fields.optionalText("user").orElse("");
+        String user = fields.textIfNamed("user").orElse("");
         if (!user.startsWith(Names.USER) && PRINCIPAL_TYPE.matcher(user).lookingAt()) {
             throw fields.position().mistake("a quota's user is NAME or User:NAME, and not '" + user + "'");
         }
-        Quota.Owner owner = UserAclQuotaJson.quotaOwner(
-                user, fields.optionalText("clientId").orElse(""));
+        Quota.Owner owner =
+                UserAclQuotaJson.quotaOwner(user, fields.textIfNamed("clientId").orElse(""));
         fields.members("config")
                 .forEach((key, member) -> add(member.position(), () -> {
                     Quota.Kind kind = Quota.Kind.parse(key);

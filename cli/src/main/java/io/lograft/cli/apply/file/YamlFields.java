@@ -79,6 +79,21 @@ final class YamlFields {
         return find(key).map(value -> value.items(key)).orElse(List.of());
     }
 
+    /** Returns a list of names. A name may have a comma, so {@code a, b} without brackets would be taken for one. */
+    List<YamlNode> names(String key) {
+        if (find(key).orElse(null) instanceof YamlNode.Scalar one && one.text().contains(",")) {
+            throw one.position()
+                    .mistake(key + " has a comma, but is no list; write [" + one.text()
+                            + "], with quotes around a name that has a comma");
+        }
+        return items(key);
+    }
+
+    /** Returns a field whose absence widens a right, so that a variable without a value must not leave it out. */
+    Optional<String> textIfNamed(String key) {
+        return members.containsKey(key) ? Optional.of(text(key)) : Optional.empty();
+    }
+
     /** Returns a map whose keys are not fixed, such as settings. */
     Map<String, YamlNode.Member> members(String key) {
         return find(key).map(value -> value.members(key)).orElse(Map.of());

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 /**
  * The state of a cluster, as far as a run needs it.
  *
+ * @param hasAllQueues false if the brokers may have hidden some queues from the user
  * @param access the role members, ACLs and quotas; it never has a password
  */
 public record ClusterSnapshot(
@@ -19,6 +20,7 @@ public record ClusterSnapshot(
         Settings settings,
         SortedMap<String, Topic> topics,
         SortedMap<String, Queue> queues,
+        boolean hasAllQueues,
         SchemaRegistryImage registry,
         List<AccessEntry> access) {
     /**
@@ -48,6 +50,16 @@ public record ClusterSnapshot(
             Map<String, String> own,
             Map<String, String> effective) {}
 
-    /** A queue. Its settings include those that it inherits, because brokers do not tell them apart. */
-    public record Queue(String name, List<String> topics, Map<String, String> settings, int workerCount) {}
+    /**
+     * A queue.
+     *
+     * @param settings also those that it inherits, because brokers do not tell them apart
+     * @param lacksDeadLetterTopic whether the topic that it names for them is known to be missing
+     */
+    public record Queue(
+            String name,
+            List<String> topics,
+            Map<String, String> settings,
+            int workerCount,
+            boolean lacksDeadLetterTopic) {}
 }

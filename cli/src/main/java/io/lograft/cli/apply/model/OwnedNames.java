@@ -34,6 +34,15 @@ public record OwnedNames(Map<Kind, List<String>> patterns) {
         public String word() {
             return word;
         }
+
+        /** Returns what may stand before such a name, as it does in an ACL. */
+        public String optionalPrefix() {
+            return switch (this) {
+                case ROLES -> Names.ROLE;
+                case USERS -> Names.USER;
+                default -> "";
+            };
+        }
     }
 
     public OwnedNames {

@@ -97,8 +97,9 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
                         present == null ? "add: " + entry : present + " -> " + entry));
             }
         }
+        Set<String> named = namedPrincipals();
         for (AccessEntry entry : unlisted.values()) {
-            if (isPruned(entry)) {
+            if (isPruned(entry, named)) {
                 edits.add(new Edit(entry, Optional.empty(), "remove: " + entry));
             }
         }
@@ -118,18 +119,30 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
         }
     }
 
-    private boolean isPruned(AccessEntry entry) {
-        if (DeclarationSection.of(entry).filter(files::has).isEmpty()) {
-            return false;
-        }
+    private boolean isPruned(AccessEntry entry, Set<String> named) {
+        String what = "\"" + entry + "\"";
         if (files.owned().has(entry)) {
-            return plan.mayPrune("\"" + entry + "\"");
+            return plan.hasSection(files, DeclarationSection.of(entry).orElseThrow(), what) && plan.mayPrune(what);
         }
         // An operator who takes a line out of a file must not believe that the right is gone.
-        roleOf(entry)
-                .filter(files.roles()::contains)
-                .ifPresent(role -> plan.keep("\"" + entry + "\"", "the roles under 'owns' do not include " + role));
+        principalOf(entry)
+                .filter(named::contains)
+                .ifPresent(principal -> plan.keep(what, "'owns' does not include " + principal));
         return false;
+    }
+
+    /** Returns the roles that the files list, and the principals of their ACLs. */
+    private Set<String> namedPrincipals() {
+        return Stream.concat(
+                        files.roles().stream().map(role -> Names.ROLE + role),
+                        files.access().stream().flatMap(declared -> principalOf(declared.value()).stream()))
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<String> principalOf(AccessEntry entry) {
+        return entry instanceof AccessRule rule
+                ? Optional.of(rule.principal())
+                : roleOf(entry).map(role -> Names.ROLE + role);
     }
 
     private static Optional<String> roleOf(AccessEntry entry) {

@@ -41,7 +41,7 @@ record AccessExporter(List<AccessEntry> entries, List<String> omissions) {
         SortedMap<String, SortedSet<String>> members = new TreeMap<>();
         for (RoleMember member : exportable(RoleMember.class)) {
             members.computeIfAbsent(member.role(), _ -> new TreeSet<>())
-                    .add(member.user().startsWith("Group:") ? member.user() : written(member.user()));
+                    .add(member.user().startsWith(Names.GROUP) ? member.user() : written(member.user()));
         }
         return members.entrySet().stream()
                 .map(role -> new ExportDocument.Role(role.getKey(), List.copyOf(role.getValue())))

@@ -1,5 +1,7 @@
 package io.lograft.cli.apply.plan;
 
+import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.cli.apply.model.Declarations;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -61,6 +63,14 @@ final class ApplyPlanBuilder {
             keep(what, "--prune removes it");
         }
         return mode != PruneMode.NOTHING;
+    }
+
+    /** As a guard, nothing is removed from a section that no file has. If so, a note says why this thing stays. */
+    boolean hasSection(Declarations files, DeclarationSection section, String what) {
+        if (!files.has(section)) {
+            keep(what, "no file has '" + section.word() + "', not even as an empty list or map");
+        }
+        return files.has(section);
     }
 
     ApplyPlan build() {

@@ -40,10 +40,10 @@ record ClusterSettingsPlanner(Declarations files, ClusterSnapshot cluster, Apply
     private List<String> pruned() {
         List<String> keys = new ArrayList<>();
         for (String key : new TreeSet<>(cluster.settings().own().keySet())) {
-            if (files.has(DeclarationSection.SETTINGS)
-                    && files.owned().has(OwnedNames.Kind.SETTINGS, key)
+            if (files.owned().has(OwnedNames.Kind.SETTINGS, key)
                     && !files.settings().containsKey(key)
                     && DeclaredSettings.CLUSTER.isDeclarable(key)
+                    && plan.hasSection(files, DeclarationSection.SETTINGS, "setting " + key)
                     && plan.mayPrune("setting " + key)) {
                 keys.add(key);
             }

@@ -42,8 +42,8 @@ record QueueChangePlanner(
         }
         for (ClusterSnapshot.Queue queue : cluster.queues().values()) {
             if (!declared.contains(queue.name())
-                    && files.has(DeclarationSection.QUEUES)
                     && files.owned().has(OwnedNames.Kind.QUEUES, queue.name())
+                    && plan.hasSection(files, DeclarationSection.QUEUES, "queue " + queue.name())
                     && plan.mayPrune("queue " + queue.name())) {
                 delete(queue);
             } else {
@@ -68,7 +68,8 @@ record QueueChangePlanner(
         add(
                 queue,
                 ApplyStep.of(new ApplyChange.CreateQueue(definition), "create queue " + queue.name())
-                        .withDetails(details));
+                        .withDetails(details)
+                        .withLosses(lossesOfDeadLetters(queue, deadLetters)));
         restoreDeclaredSettings(queue, deadLetters);
     }
 
@@ -81,20 +82,38 @@ record QueueChangePlanner(
                 .filter(topic -> !queue.topics().contains(topic))
                 .forEach(topic -> plan.keep(
                         "topic " + topic + " of queue " + queue.name(), "a queue cannot stop reading a topic"));
-        if (config.isEmpty() && added.isEmpty()) {
-            return;
-        }
         String deadLetters = config.set()
                 .getOrDefault(
                         QueueKeys.DEAD_LETTER_TOPIC, present.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, ""));
+        boolean recreatesDeadLetterTopic = present.lacksDeadLetterTopic()
+                && !config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC)
+                && topics.declared(deadLetters).isEmpty();
+        if (config.isEmpty() && added.isEmpty() && !recreatesDeadLetterTopic) {
+            return;
+        }
         check(queue, Stream.concat(present.topics().stream(), added.stream()).toList(), config, deadLetters);
+        if (recreatesDeadLetterTopic) {
+            // A broker creates the topic when a queue is given it.
+            add(
+                    queue,
+                    ApplyStep.of(
+                            new ApplyChange.AlterQueue(
+                                    queue.name(), Map.of(QueueKeys.DEAD_LETTER_TOPIC, deadLetters), Set.of()),
+                            "create the missing dead-letter topic " + deadLetters + " of queue " + queue.name()));
+        }
+        boolean choosesTopic = config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC);
         if (!config.isEmpty()) {
             add(
                     queue,
                     ApplyStep.of(
                                     new ApplyChange.AlterQueue(queue.name(), config.set(), config.remove()),
                                     "change queue " + queue.name())
-                            .withDetails(config.details(present.settings())));
+                            .withDetails(config.details(present.settings()))
+                            .withLosses(choosesTopic ? lossesOfDeadLetters(queue, deadLetters) : List.of())
+                            .withWarnings(
+                                    choosesTopic && deadLetters.isEmpty()
+                                            ? List.of("records that fail for good no longer become dead letters")
+                                            : List.of()));
         }
         if (!added.isEmpty()) {
             add(
@@ -102,9 +121,10 @@ record QueueChangePlanner(
                     ApplyStep.of(
                                     new ApplyChange.AddQueueTopics(queue.name(), added),
                                     "add topics to queue " + queue.name())
-                            .withDetails(List.of("topics: " + String.join(", ", added))));
+                            .withDetails(List.of("topics: " + String.join(", ", added)))
+                            .withLosses(lossesOfDeadLetters(queue, deadLetters)));
         }
-        if (!added.isEmpty() || config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC)) {
+        if (!added.isEmpty() || choosesTopic) {
             restoreDeclaredSettings(queue, deadLetters);
         }
     }
@@ -174,9 +194,25 @@ record QueueChangePlanner(
         }
     }
 
+    /** Of the changes by which brokers fit a queue's own dead-letter topic, only the end of its compaction can delete. */
+    private List<String> lossesOfDeadLetters(Declarations.Queue queue, String deadLetters) {
+        boolean isOnlyCompacted = cluster.topics().containsKey(deadLetters)
+                && topics.settingsOf(deadLetters)
+                        .flatMap(RetentionSettingTable.CLEANUP_POLICY::ofTopic)
+                        .filter(Set.of(RetentionSettingTable.COMPACT)::equals)
+                        .isPresent();
+        return isOnlyCompacted && isOwnTopic(queue, deadLetters)
+                ? List.of("the records of " + deadLetters + " beyond its retention, as it gets cleanup.policy: delete")
+                : List.of();
+    }
+
+    private static boolean isOwnTopic(Declarations.Queue queue, String deadLetters) {
+        return deadLetters.equals(NewQueue.of(queue.name()).defaults().get(QueueKeys.DEAD_LETTER_TOPIC));
+    }
+
     /** The brokers fit a queue's own dead-letter topic to its sources, which can override what the files declare. */
     private void restoreDeclaredSettings(Declarations.Queue queue, String deadLetters) {
-        if (!deadLetters.equals(NewQueue.of(queue.name()).defaults().get(QueueKeys.DEAD_LETTER_TOPIC))) {
+        if (!isOwnTopic(queue, deadLetters)) {
             return;
         }
         topics.declared(deadLetters).ifPresent(topic -> {

@@ -77,7 +77,10 @@ final class SubjectChangePlanner {
     private Map<String, String> wantedSettings(Declarations.Subject subject) {
         Map<String, String> wanted = Declarations.plain(subject.config());
         // A run that was killed may have left the level of a single version behind.
-        if (subject.versions().stream().anyMatch(one -> one.compatibility().isPresent())) {
+        String level = registry.settingsOf(subject.name()).getOrDefault(SubjectSettings.COMPATIBILITY, "");
+        if (subject.versions().stream()
+                .flatMap(one -> one.compatibility().stream())
+                .anyMatch(level::equalsIgnoreCase)) {
             wanted.putIfAbsent(SubjectSettings.COMPATIBILITY, "");
         }
         for (String key : new TreeSet<>(registry.settingsOf(subject.name()).keySet())) {
@@ -213,10 +216,10 @@ final class SubjectChangePlanner {
         for (SchemaRegistryRecord.Version latest :
                 SchemaSearch.latestOfEach(registry, SchemaSearch.VersionFilter.LIVE)) {
             SubjectName name = latest.name().subject();
-            if (files.has(DeclarationSection.SUBJECTS)
-                    && files.owned().has(OwnedNames.Kind.SUBJECTS, name.toString())
+            if (files.owned().has(OwnedNames.Kind.SUBJECTS, name.toString())
                     && !declared.containsKey(name)
                     && name.original().equals(name)
+                    && plan.hasSection(files, DeclarationSection.SUBJECTS, name.title())
                     && plan.mayPrune(name.title())) {
                 remaining.put(name, "");
             }

@@ -302,11 +302,11 @@ record TopicChangePlanner(
         Set<String> declared =
                 files.topics().stream().map(Declarations.Topic::name).collect(Collectors.toSet());
         for (ClusterSnapshot.Topic topic : cluster.topics().values()) {
-            if (files.has(DeclarationSection.TOPICS)
-                    && files.owned().has(OwnedNames.Kind.TOPICS, topic.name())
+            if (files.owned().has(OwnedNames.Kind.TOPICS, topic.name())
                     && !declared.contains(topic.name())
                     && !topic.isInternal()
-                    && !takesDeadLetters(topic.effective())) {
+                    && !takesDeadLetters(topic.effective())
+                    && plan.hasSection(files, DeclarationSection.TOPICS, "topic " + topic.name())) {
                 reasonToKeep(topic, queuesByTopic)
                         .ifPresentOrElse(why -> plan.keep("topic " + topic.name(), why), () -> delete(topic));
             }
@@ -322,6 +322,9 @@ record TopicChangePlanner(
         }
         if (queuesByTopic.containsKey(topic.name())) {
             return Optional.of("queue " + queuesByTopic.get(topic.name()) + " reads it");
+        }
+        if (!cluster.hasAllQueues()) {
+            return Optional.of("a queue that you may not see could read it; you need the role viewer to delete it");
         }
         return plan.mode() == PruneMode.ALL ? Optional.empty() : Optional.of("--prune --delete-topics deletes it");
     }

@@ -136,6 +136,10 @@ class DeclarationFileReaderTest {
             settings: {log.retention.hours: 1}                     | 1: write log.retention.ms here
             settings: {deletions.paused: false}                    | 1: deletions.paused is set by the brokers
             settings: {topic.policy.name.pattern: '('}             | 1: topic.policy.name.pattern is '('
+            roles:;- name: r;  members: ann, bob                   | 3: members has a comma, but is no list
+            roles:;- name: r;  members: ['Group: /a']              | 3: "role r of Group: /a" can never match
+            acls:;- principal: a;  deny: read;  resources: group:a, group:b | 4: resources has a comma
+            acls:;- principal: a;  allow: read;  resources: t;  host:       | 5: host has no value
             owns: {topics: [a*b]}                                  | 1: 'a*b' is neither a name nor a prefix
             queues: [{name: q}]                                    | 1: a queue needs the field 'topics'
             subjects: [{name: s, schema: {type: int}}]             | 1: schema must be text

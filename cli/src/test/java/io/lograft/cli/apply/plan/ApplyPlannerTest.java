@@ -152,9 +152,61 @@ class ApplyPlannerTest {
     void aSectionThatNoFileHasIsNotPruned() {
         ModelCluster cluster =
                 ModelCluster.of("{topics: [{name: t}], acls: [{principal: 'Role:r', deny: read, resources: t}]}");
-        assertThat(cluster.plan("{owns: {topics: '*', roles: '*'}, roles: []}", PruneMode.ALL)
-                        .steps())
-                .isEmpty();
+        ApplyPlan plan = cluster.plan("{owns: {topics: '*', roles: '*'}, roles: [], acls: }", PruneMode.ALL);
+        assertThat(plan.steps()).isEmpty();
+        assertThat(plan.notes())
+                .anyMatch(note -> note.contains("no file has 'topics'"))
+                .anyMatch(note -> note.contains("no file has 'acls'"));
+    }
+
+    @Test
+    void aTopicIsKeptIfAHiddenQueueCouldReadIt() {
+        ModelCluster cluster = ModelCluster.of("topics: [{name: t}]");
+        cluster.showsAllQueues = false;
+        ApplyPlan plan = cluster.plan("{owns: {topics: '*'}, topics: []}", PruneMode.ALL);
+        assertThat(plan.steps()).isEmpty();
+        assertThat(plan.notes()).anyMatch(note -> note.contains("viewer"));
+    }
+
+    @Test
+    void aUsersWiderAclIsNamedUntilTheFilesOwnThatUser() {
+        ModelCluster cluster = ModelCluster.of("acls: [{principal: bob, allow: all, resources: t}]");
+        String narrower = "acls: [{principal: bob, allow: read, resources: t}]";
+        assertThat(cluster.plan(narrower, PruneMode.ALL).notes())
+                .anyMatch(note -> note.contains("'owns' does not include User:bob"));
+        assertThat(cluster.apply("owns: {users: ['User:bob']}\n" + narrower, PruneMode.ALL)
+                        .access
+                        .values())
+                .containsExactly(AccessRule.allow("bob", Operation.READ, "t"));
+    }
+
+    @Test
+    void aDeletedDeadLetterTopicIsCreatedAgain() {
+        String file = "{topics: [{name: t}], queues: [{name: q, topics: [t]}]}";
+        ModelCluster cluster = ModelCluster.of(file);
+        cluster.topics.remove("dlq.q");
+        assertThat(cluster.apply(file, PruneMode.NOTHING).topics).containsKey("dlq.q");
+        assertThat(cluster.plan(file, PruneMode.NOTHING).steps()).isEmpty();
+    }
+
+    @Test
+    void aQueueThatEndsTheCompactionOfItsDeadLetterTopicNamesTheLoss() {
+        ModelCluster cluster = ModelCluster.of("""
+                topics:
+                  - {name: t}
+                  - {name: dlq.q, config: {cleanup.policy: compact, errors.deadletterqueue.group.enable: true}}
+                """);
+        ApplyPlan plan = cluster.plan("queues: [{name: q, topics: [t]}]", PruneMode.NOTHING);
+        assertThat(plan.steps().getFirst().losses()).singleElement().asString().contains("dlq.q");
+    }
+
+    @Test
+    void theLevelOfAVersionDoesNotRemoveAnotherOfItsSubject() {
+        String file = "subjects: [{name: s, versions: [{schema: %s}, {schema: %s, compatibility: NONE}]}]"
+                .formatted(INT, STRING);
+        ModelCluster cluster = ModelCluster.of("subjects: [{name: s, config: {compatibility: FULL}}]");
+        assertThat(cluster.apply(file, PruneMode.NOTHING).export()).contains("compatibility: FULL");
+        assertThat(cluster.plan(file, PruneMode.NOTHING).steps()).isEmpty();
     }
 
     @Test

@@ -41,6 +41,7 @@ final class ModelCluster {
 
     int metadataVersion =
             Stream.of(Feature.values()).mapToInt(Feature::version).max().orElseThrow();
+    boolean showsAllQueues = true;
     final SortedMap<String, String> settings = new TreeMap<>();
     final SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
     final SortedMap<String, ClusterSnapshot.Queue> queues = new TreeMap<>();
@@ -92,9 +93,20 @@ final class ModelCluster {
                 metadataVersion,
                 new ClusterSnapshot.Settings(Map.copyOf(settings), brokers, Set.of()),
                 resolved,
-                new TreeMap<>(queues),
+                withDeadLetterTopics(),
+                showsAllQueues,
                 registry,
                 List.copyOf(access.values()));
+    }
+
+    private SortedMap<String, ClusterSnapshot.Queue> withDeadLetterTopics() {
+        SortedMap<String, ClusterSnapshot.Queue> shown = new TreeMap<>(queues);
+        shown.replaceAll((name, queue) -> {
+            String topic = queue.settings().get(QueueKeys.DEAD_LETTER_TOPIC);
+            return new ClusterSnapshot.Queue(
+                    name, queue.topics(), queue.settings(), 0, !topic.isEmpty() && !topics.containsKey(topic));
+        });
+        return shown;
     }
 
     private Map<String, String> brokerSettings() {
@@ -224,7 +236,7 @@ final class ModelCluster {
 
     private void put(String queue, List<String> sources, Map<String, String> all) {
         assertThat(topics.keySet()).containsAll(sources);
-        queues.put(queue, new ClusterSnapshot.Queue(queue, sources, all, 0));
+        queues.put(queue, new ClusterSnapshot.Queue(queue, sources, all, 0, false));
     }
 
     /** Like a broker, this creates a missing dead-letter topic, and overrides a setting of the queue's own one. */

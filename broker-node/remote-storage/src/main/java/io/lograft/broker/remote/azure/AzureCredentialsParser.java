@@ -42,7 +42,12 @@ final class AzureCredentialsParser {
     /** Returns the only credential in the text, which must not be that of another account. */
     static AzureCredential parse(String text, String account) throws AzureCredentialException {
         Set<AzureCredential> found = new HashSet<>();
-        for (String line : WRAPPED_KEY.matcher(text).replaceAll("$1$2").lines().map(String::strip).toList()) {
+        for (String line : WRAPPED_KEY
+                .matcher(text)
+                .replaceAll("$1$2")
+                .lines()
+                .map(String::strip)
+                .toList()) {
             if (line.startsWith("#")) {
                 continue;
             }
