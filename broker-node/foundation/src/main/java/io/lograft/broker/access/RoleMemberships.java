@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -21,7 +20,7 @@ public final class RoleMemberships {
     private final Map<String, Set<String>> rolesByUser = new HashMap<>();
 
     private final Map<String, Set<String>> rolesByGroup = new HashMap<>();
-    private final Map<String, SortedSet<String>> groupsByRole = new HashMap<>();
+    private final Map<String, Set<String>> groupsByRole = new HashMap<>();
 
     RoleMemberships(List<RoleMember> members) {
         for (RoleMember member : members) {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -22,11 +22,11 @@ public final class TokenGroups {
     /** The longest {@link #text}, which has to fit into the headers of a call to another broker. */
     public static final int TEXT_LENGTH_MAX = 32 << 10;
 
-    private final SortedSet<String> names;
+    private final Set<String> names;
     private final String text;
 
-    private TokenGroups(SortedSet<String> names) {
-        this.names = Collections.unmodifiableSortedSet(names);
+    private TokenGroups(Set<String> names) {
+        this.names = Collections.unmodifiableSet(names);
         this.text = names.stream()
                 .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8))
                 .collect(Collectors.joining(","));
@@ -52,7 +52,8 @@ public final class TokenGroups {
         return text;
     }
 
-    public SortedSet<String> names() {
+    /** Returns the names in their natural order. */
+    public Set<String> names() {
         return names;
     }
 
