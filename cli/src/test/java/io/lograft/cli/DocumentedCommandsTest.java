@@ -46,7 +46,10 @@ class DocumentedCommandsTest {
             while (block.find()) {
                 count += assertUnderstood(
                         page.toString(),
-                        block.group(1).replaceAll("(?m)^(docker|helm) .*", "").replaceAll("[\\[\\]]", ""));
+                        block.group(1)
+                                .replace("\\\n", " ")
+                                .replaceAll("(?m)^(docker|helm) .*", "")
+                                .replaceAll("[\\[\\]]", ""));
             }
         }
         assertThat(count).isGreaterThan(40);
