@@ -243,7 +243,9 @@ final class ModelCluster {
     private void prepareDeadLetters(String queue) {
         String name = queues.get(queue).settings().get(QueueKeys.DEAD_LETTER_TOPIC);
         if (!name.isEmpty() && !topics.containsKey(name)) {
-            create(NewTopic.of(name).withConfig(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey(), "true"));
+            create(NewTopic.of(name)
+                    .withConfig(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey(), "true")
+                    .withConfig("cleanup.policy", "delete"));
         }
         if (name.equals("dlq." + queue)) {
             alterTopic(name, Map.of("retention.bytes", "-1"), Set.of());

@@ -147,6 +147,18 @@ final class DeadLetterGuardTest {
     }
 
     @Test
+    void aLaterDefaultDoesNotCompactTheLetters() {
+        read("orders", Map.of("cleanup.policy", "delete"));
+        assertThat(set("admin", Map.of(TOPIC, LETTERS)).message()).isEmpty();
+
+        MetadataCommandReply reply = bench.cluster.await(new DynamicConfigService(bench.cluster.metadata)
+                .alter(SettingsOwner.ALL_BROKERS, Map.of("log.cleanup.policy", "compact"), List.of(), false));
+
+        assertThat(reply.message()).isEmpty();
+        assertThat(topics.requiredChanges(QUEUE, List.of("orders"))).isEmpty();
+    }
+
+    @Test
     void theQueuesOwnTopicGrowsWithEachTopicThatIsAddedAndNeverShrinks() {
         assertThat(set("admin", Map.of(TOPIC, LETTERS)).message()).isEmpty();
 

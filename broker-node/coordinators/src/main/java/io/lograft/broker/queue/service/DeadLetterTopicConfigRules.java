@@ -1,6 +1,7 @@
 package io.lograft.broker.queue.service;
 
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.List;
@@ -23,6 +24,10 @@ public final class DeadLetterTopicConfigRules {
     private static final String REMOTE = RemoteStorageSettingTable.REMOTE_STORAGE.topicKey();
     private static final String UPLOAD_INTERVAL = RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey();
     private static final String SIZE = ProducedRecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
+
+    /** What every topic gets that the broker creates. Without a policy of its own, a later default could compact it. */
+    static final Map<String, String> FIXED =
+            Map.of(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey(), "true", CLEANUP, "delete");
 
     private DeadLetterTopicConfigRules() {}
 

@@ -38,8 +38,9 @@ public record DeadLetterTopicProvisioner(
         TopicImage topic = now.topic(name).orElse(null);
         if (topic == null) {
             Map<String, String> own = DeadLetterTopicConfigRules.changes(
-                    EffectiveSettingResolver.values(settings.newTopicLayers(now, Map.of())), settingsOf(now, sources));
-            own.put(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey(), "true");
+                    EffectiveSettingResolver.values(settings.newTopicLayers(now, DeadLetterTopicConfigRules.FIXED)),
+                    settingsOf(now, sources));
+            own.putAll(DeadLetterTopicConfigRules.FIXED);
             return topics.create(name, 1, 0, own, isValidateOnly)
                     .thenApply(
                             reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? MetadataCommandReply.OK : reply);
