@@ -115,14 +115,16 @@ public final class ClusterHealthDescriber {
         String has = "broker " + broker.id() + " has ";
         if (broker.offlineDirectories() > 0) {
             add(ClusterFinding.ofBrokers(
-                    Problem.DIRECTORY_OFFLINE, place, has + broker.offlineDirectories() + " log directories offline"));
+                    Problem.DIRECTORY_OFFLINE, place, has + directories(broker.offlineDirectories()) + " offline"));
         }
         if (broker.fullDirectories() > 0) {
             add(ClusterFinding.ofBrokers(
-                    Problem.DIRECTORY_FULL,
-                    place,
-                    has + broker.fullDirectories() + " log directories whose disks are full"));
+                    Problem.DIRECTORY_FULL, place, has + directories(broker.fullDirectories()) + " on a full disk"));
         }
+    }
+
+    private static String directories(int count) {
+        return count + (count == 1 ? " log directory" : " log directories");
     }
 
     private void addPartitions() {
