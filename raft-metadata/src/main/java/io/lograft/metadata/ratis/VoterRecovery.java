@@ -130,7 +130,11 @@ final class VoterRecovery {
         }
     }
 
-    /** The vote itself is not needed, because {@link VoterRestartGate} allows none in a term that others have seen. */
+    /**
+     * Raises the saved term to that of the last entry. It is also behind if Ratis has failed to save a term, because
+     * Ratis then takes the leader's next entries all the same. The vote itself is not needed, because {@link
+     * VoterRestartGate} allows none in a term that others have seen.
+     */
     private void repairVote() throws IOException {
         if (survey.term().orElse(-1) < plan.lastTerm()) {
             LOG.warn("{} is missing, damaged or out of date, and is written again", files.vote());
