@@ -1,4 +1,4 @@
-# Alerts for Prometheus; docs/operations/monitoring.md says what to do about each. They expect the brokers in a job whose name
+# Alerts for Prometheus; docs/reference/alerts.md says what to do about each. They expect the brokers in a job whose name
 # begins with "lograft", one for each cluster.
 groups:
   - name: lograft

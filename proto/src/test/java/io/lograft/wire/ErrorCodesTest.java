@@ -86,7 +86,7 @@ final class ErrorCodesTest {
                 |---|---|
                 | `reason` | The message without its advice. Append your own advice to it. On the wire it is empty if it equals the message. |
                 | `remedy` | What fixes the failure. If you do not know the remedy, show the message. |
-                | `limit` | The name of the [limit](../operations/limits.md) that was reached, such as `max.producer.states`. |
+                | `limit` | The name of the [limit](limits.md) that was reached, such as `max.producer.states`. |
                 | `details` | Further values by name. |
 
                 | remedy | do |

@@ -68,7 +68,7 @@ class RunTimeSettingsTest {
                 brokers.httpAddress(1))) {
             row.append(delaysConnections(listener) ? " yes |" : " no |");
         }
-        assertThat(Files.readAllLines(Shell.ROOT.resolve("docs/operations/limits.md")))
+        assertThat(Files.readAllLines(Shell.ROOT.resolve("docs/reference/limits.md")))
                 .contains(row.toString());
     }
 

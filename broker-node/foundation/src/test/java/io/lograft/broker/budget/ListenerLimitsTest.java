@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each cell of the manual's table of limits and listeners, which is read from the page. */
 final class ListenerLimitsTest {
-    private static final Path PAGE = Path.of("../../docs/operations/limits.md");
+    private static final Path PAGE = Path.of("../../docs/reference/limits.md");
     private static final String HERE = "10.0.0.1";
     private static final int CONNECTIONS = 20;
     private static final ConnectionLimits ROOM = new ConnectionLimits(1_000, 40, 100, 400, 100);

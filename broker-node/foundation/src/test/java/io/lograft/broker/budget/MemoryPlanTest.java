@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dlograft.rewrite=true}.
  */
 final class MemoryPlanTest {
-    private static final Path PAGE = Path.of("../../docs/operations/memory.md");
+    private static final Path PAGE = Path.of("../../docs/reference/memory.md");
+    private static final Path SIZING_PAGE = Path.of("../../docs/operations/sizing.md");
     private static final Set<MemoryBudgetCategory> ALL_FEATURES = MemoryPlan.allFeatures();
     private static final List<MemoryPlan> DOCUMENTED =
             List.of(MemoryPlan.ofHeap(1L << 30), MemoryPlan.ofHeap(8L << 30));
@@ -103,11 +104,28 @@ final class MemoryPlanTest {
                 rows(Kind.REQUESTS) + row("**what state always leaves to requests**", MemoryPlan::requestBytesMin));
         expected = withTable(
                 expected, "network buffers", rows(Kind.BUFFERS) + row("**sum**", plan -> total(plan, Kind.BUFFERS)));
-        if (Boolean.getBoolean("lograft.rewrite")) {
-            Files.writeString(PAGE, expected);
-        }
 
-        assertThat(Files.readString(PAGE))
+        assertPageIs(PAGE, expected);
+    }
+
+    @Test
+    void theManualsFiveTotalsFollowFromThePlan() throws IOException {
+        String totals = row("the broker's own part: metadata, replicas, segments", MemoryPlan::ownBytes)
+                + row(
+                        "features: compaction, queues, mirrors, schemas, tiered storage",
+                        plan -> total(plan, Kind.FEATURE))
+                + row("state, at most: connections, producers, groups", plan -> stateBytes(plan, ALL_FEATURES))
+                + row("requests, at least", MemoryPlan::requestBytesMin)
+                + row("network buffers, outside the heap", plan -> total(plan, Kind.BUFFERS));
+
+        assertPageIs(SIZING_PAGE, withTable(Files.readString(SIZING_PAGE), "total", totals));
+    }
+
+    private static void assertPageIs(Path page, String expected) throws IOException {
+        if (Boolean.getBoolean("lograft.rewrite")) {
+            Files.writeString(page, expected);
+        }
+        assertThat(Files.readString(page))
                 .as("rewrite it with -Dlograft.rewrite=true")
                 .isEqualTo(expected);
     }

@@ -37,7 +37,7 @@ class DocumentedMetricsTest {
     @Test
     void eachAlertIsExplainedAndAsksForMetricsThatThereAre() throws IOException {
         String rules = "config/prometheus/lograft-rules.yml";
-        assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/operations/monitoring.md"));
+        assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/reference/alerts.md"));
         assertThat(found(METRIC, "docs/reference/metrics.md"))
                 .containsAll(baseNames(rules))
                 .containsAll(baseNames("config/grafana/dashboards/lograft.json"));

@@ -82,7 +82,7 @@ final class MetricReference {
             case COMPACTION -> "Compaction";
             case REMOTE -> "Remote storage";
             case SECURITY -> "Security";
-            case LIMITS -> "Connections and limits\n\n[Limits](../operations/limits.md) explains each limit.";
+            case LIMITS -> "Connections and limits\n\n[Limits](limits.md) explains each limit.";
         };
     }
 
