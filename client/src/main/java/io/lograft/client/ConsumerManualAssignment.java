@@ -3,7 +3,7 @@ package io.lograft.client;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
-import io.lograft.client.core.group.ClientFetchedGroupOffsets;
+import io.lograft.client.core.group.FetchedGroupOffsets;
 import io.lograft.client.core.group.LatestOffsetResetResolver;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.transport.Session;
@@ -55,8 +55,8 @@ final class ConsumerManualAssignment {
         }
         Set<TopicPartition> added = new LinkedHashSet<>(partitions);
         added.removeAll(assigned.byName().keySet());
-        ClientFetchedGroupOffsets progress =
-                group == null || added.isEmpty() ? ClientFetchedGroupOffsets.NONE : group.fetchOffsets(added);
+        FetchedGroupOffsets progress =
+                group == null || added.isEmpty() ? FetchedGroupOffsets.NONE : group.fetchOffsets(added);
         added.forEach(partition -> begin(partition, progress));
     }
 
@@ -82,7 +82,7 @@ final class ConsumerManualAssignment {
                     : topic.partitions().size();
             for (int i = count - 1; i >= 0 && !assigned.contains(new TopicPartition(name, i)); i--) {
                 TopicPartition partition = new TopicPartition(name, i);
-                begin(partition, ClientFetchedGroupOffsets.NONE);
+                begin(partition, FetchedGroupOffsets.NONE);
                 if (assigned.of(partition).isUnpositioned()) {
                     assigned.of(partition).seek(LogStartOrEnd.EARLIEST);
                 }
@@ -90,7 +90,7 @@ final class ConsumerManualAssignment {
         });
     }
 
-    private void begin(TopicPartition partition, ClientFetchedGroupOffsets progress) {
+    private void begin(TopicPartition partition, FetchedGroupOffsets progress) {
         ClientMetadataSnapshot.Topic topic = offsetQueries.awaitTopic(partition.topic());
         startPositions.began(topic);
         PartitionId id = new PartitionId(topic.id(), partition.partition());

@@ -1,19 +1,19 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClientTopicIncarnation;
-import io.lograft.client.core.group.ClientFetchedGroupOffsets;
-import io.lograft.client.core.group.ClientGroupMemberPort;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
-import io.lograft.client.core.group.ClientPendingAssignmentTracker;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
+import io.lograft.client.core.group.FetchedGroupOffsets;
+import io.lograft.client.core.group.GroupMemberPort;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.OffsetCommitEntry;
+import io.lograft.client.core.group.PendingAssignmentTracker;
 import io.lograft.client.core.group.PollSizer;
 import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ClientMetricsObserver.RebalanceKind;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.ClientGroupMemberRuntime;
+import io.lograft.client.transport.group.GroupMemberRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -48,7 +48,7 @@ final class ConsumerRebalanceHandler {
     private final AssignedPartitions reading;
     private final ConsumerLastPoll lastPoll;
     private final BlockingOffsetLookup offsetQueries;
-    private final ClientGroupMemberRuntime runtime;
+    private final GroupMemberRuntime runtime;
     private final String groupId;
     private final long requestTimeoutMs;
     private final PollSizer pollSizer;
@@ -90,7 +90,7 @@ final class ConsumerRebalanceHandler {
         this.autoCommitNs = options.autoCommit().toNanos();
         this.autoCommitDueNs = System.nanoTime() + autoCommitNs;
         this.pollSizer = new PollSizer(options.maxPollInterval().toMillis());
-        ClientGroupMemberSettings settings = new ClientGroupMemberSettings(
+        GroupMemberSettings settings = new GroupMemberSettings(
                 groupId,
                 options.groupInstanceId(),
                 options.clientId(),
@@ -99,7 +99,7 @@ final class ConsumerRebalanceHandler {
                 (int) options.sessionTimeout().toMillis(),
                 (int) options.rebalanceTimeout().toMillis(),
                 options.maxPollInterval().toMillis());
-        this.runtime = new ClientGroupMemberRuntime(session, settings, onStep);
+        this.runtime = new GroupMemberRuntime(session, settings, onStep);
     }
 
     void reportCreditBy(BooleanSupplier isOutOfCredit) {
@@ -242,7 +242,7 @@ final class ConsumerRebalanceHandler {
         session.observers().notifyEach(observer -> observer.rebalanced(groupId, change));
     }
 
-    private void assign(Map<TopicPartition, ClientPendingAssignmentTracker.Start> partitions) {
+    private void assign(Map<TopicPartition, PendingAssignmentTracker.Start> partitions) {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
             reading.begin(
@@ -425,13 +425,13 @@ final class ConsumerRebalanceHandler {
             throw new IllegalStateException(
                     "a consumer whose offsets go into transactions needs autoCommit(Duration.ZERO)");
         }
-        ClientRpcSender.Reply<ClientGroupMemberPort.Committer> reply = runtime.transactionCommitter(
+        ClientRpcSender.Reply<GroupMemberPort.Committer> reply = runtime.transactionCommitter(
                         idsOf(partitions), requestTimeoutMs)
                 .join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());
         }
-        ClientGroupMemberPort.Committer member = reply.response();
+        GroupMemberPort.Committer member = reply.response();
         // The coordinator would take the offsets as an outsider's, without any fencing.
         if (isSubscribed() && member.memberId().isEmpty()) {
             throw new LograftException(
@@ -445,8 +445,8 @@ final class ConsumerRebalanceHandler {
     }
 
     /** Fetches all offsets of the group, once no transaction has one pending in these partitions. */
-    ClientFetchedGroupOffsets fetchOffsets(Set<TopicPartition> stable) {
-        ClientRpcSender.Reply<ClientFetchedGroupOffsets> reply =
+    FetchedGroupOffsets fetchOffsets(Set<TopicPartition> stable) {
+        ClientRpcSender.Reply<FetchedGroupOffsets> reply =
                 runtime.committed(idsOf(stable), requestTimeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());

@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.ClientTransactionStateMachine;
+import io.lograft.client.core.produce.ClientTransactionCore;
 import io.lograft.client.transport.ClientTracer;
 import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
@@ -113,7 +113,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
                 throw e;
             }
             retryUntilResolved(producer::abort);
-            if (!ClientTransactionStateMachine.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
+            if (!ClientTransactionCore.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
                 throw e;
             }
             LOG.warn(

@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.ClientTransactionStateMachine;
+import io.lograft.client.core.produce.ClientTransactionCore;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
@@ -47,7 +47,7 @@ public final class TransactionException extends LograftException {
         this.remedy = remedy;
     }
 
-    static TransactionException of(ClientTransactionStateMachine.TransactionError error) {
+    static TransactionException of(ClientTransactionCore.TransactionError error) {
         Failure failure = error.failure();
         return switch (error.next()) {
             case ABORT -> new TransactionException(failure, Remedy.ABORT, "abort the transaction");

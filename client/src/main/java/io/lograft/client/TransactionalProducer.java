@@ -1,8 +1,8 @@
 package io.lograft.client;
 
-import io.lograft.client.core.group.ClientGroupMemberPort;
+import io.lograft.client.core.group.GroupMemberPort;
 import io.lograft.client.core.group.OffsetCommitEntry;
-import io.lograft.client.core.produce.ClientTransactionStateMachine;
+import io.lograft.client.core.produce.ClientTransactionCore;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
@@ -56,7 +56,7 @@ public final class TransactionalProducer implements AutoCloseable {
     private final BlockingOffsetLookup offsetQueries;
     private final int transactionTimeoutMs;
     private final long requestTimeoutMs;
-    private final ClientTransactionStateMachine progress = new ClientTransactionStateMachine();
+    private final ClientTransactionCore progress = new ClientTransactionCore();
     private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
 
     private ProducerIdentity identity;
@@ -200,7 +200,7 @@ public final class TransactionalProducer implements AutoCloseable {
             return calls.commitOffsets(
                     identity,
                     member.groupId(),
-                    new ClientGroupMemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
+                    new GroupMemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
                     points);
         } catch (LograftException e) {
             return e.failure();
@@ -291,7 +291,7 @@ public final class TransactionalProducer implements AutoCloseable {
         guard.enter();
     }
 
-    private static void check(ClientTransactionStateMachine.TransactionError error) {
+    private static void check(ClientTransactionCore.TransactionError error) {
         if (error != null) {
             throw TransactionException.of(error);
         }

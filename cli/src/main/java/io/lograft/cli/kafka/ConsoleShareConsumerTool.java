@@ -53,7 +53,7 @@ record ConsoleShareConsumerTool(
                 line,
                 new ConsoleShareConsumerTool(
                         line.required("topic"),
-                        ProducerAndConsumerTools.group(line, new KafkaToolClientConfigTranslator(line))
+                        ProducerAndConsumerTools.group(line, new ClientConfigTranslator(line))
                                 .orElse("console-share-consumer"),
                         acknowledgeType,
                         ProducerAndConsumerTools.format(line, lookups),

@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.KafkaToolClientConfigTranslator.AUTOMATIC_REASON;
+import static io.lograft.cli.kafka.ClientConfigTranslator.AUTOMATIC_REASON;
 import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
@@ -82,7 +82,7 @@ final class ProducerAndConsumerTools {
         String topic = line.required("topic");
         KafkaToolCommandLine.Command command = line.command("produce").named(topic);
         addReaderOptions(line, command, properties(line.one("reader-config"), line.all("property"), lookups));
-        KafkaToolClientConfigTranslator producer = new KafkaToolClientConfigTranslator(line);
+        ClientConfigTranslator producer = new ClientConfigTranslator(line);
         producer.checkRecordsAreTheSame();
         producer.addProducerOptions(command);
         command.with(
@@ -90,7 +90,7 @@ final class ProducerAndConsumerTools {
                 producer.take("delivery.timeout.ms").map(ms -> seconds("delivery.timeout.ms", ms)));
         producer.noteIgnored();
         return new TranslatedKafkaCommand(
-                line, new KafkaToolAutoCreateTrigger(topic), List.of(step(command, Output.PASSTHROUGH)));
+                line, new AutoCreateTrigger(topic), List.of(step(command, Output.PASSTHROUGH)));
     }
 
     /** Merges a file's properties with those of {@code --property}, which take precedence. */
@@ -136,7 +136,7 @@ final class ProducerAndConsumerTools {
             throw new KafkaToolUsageException("kafka-console-consumer.sh needs --topic or --include, and not both");
         }
         line.ignoreWith("offset", "from-beginning");
-        KafkaToolClientConfigTranslator consumer = new KafkaToolClientConfigTranslator(line);
+        ClientConfigTranslator consumer = new ClientConfigTranslator(line);
         Optional<String> group = group(line, consumer);
         ConsoleConsumerFormatter format = format(line, lookups);
         KafkaToolCommandLine.Command command = line.command("consume")
@@ -154,12 +154,12 @@ final class ProducerAndConsumerTools {
         consumer.noteIgnored();
         return new TranslatedKafkaCommand(
                 line,
-                (clients, out) -> created.forEach(topic -> new KafkaToolAutoCreateTrigger(topic).run(clients, out)),
+                (clients, out) -> created.forEach(topic -> new AutoCreateTrigger(topic).run(clients, out)),
                 List.of(step(command, new Output.Records(format))));
     }
 
     /** Unlike {@code lograft consume}, Kafka's consumer reads uncommitted records by default. */
-    private static String isolation(KafkaToolCommandLine line, KafkaToolClientConfigTranslator consumer) {
+    private static String isolation(KafkaToolCommandLine line, ClientConfigTranslator consumer) {
         Optional<String> setting = consumer.take("isolation.level");
         String level = line.one("isolation-level").or(() -> setting).orElse("read_uncommitted");
         return switch (level.toLowerCase(Locale.ROOT)) {
@@ -171,7 +171,7 @@ final class ProducerAndConsumerTools {
         };
     }
 
-    static Optional<String> group(KafkaToolCommandLine line, KafkaToolClientConfigTranslator consumer) {
+    static Optional<String> group(KafkaToolCommandLine line, ClientConfigTranslator consumer) {
         Optional<String> setting = consumer.take("group.id").filter(id -> !id.isEmpty());
         Optional<String> option = line.one("group");
         if (option.isPresent() && setting.isPresent() && !option.equals(setting)) {
@@ -182,7 +182,7 @@ final class ProducerAndConsumerTools {
     }
 
     private static boolean isFromBeginning(
-            KafkaToolCommandLine line, KafkaToolClientConfigTranslator consumer, boolean hasGroup) {
+            KafkaToolCommandLine line, ClientConfigTranslator consumer, boolean hasGroup) {
         Optional<String> setting = consumer.take("auto.offset.reset").map(value -> value.toLowerCase(Locale.ROOT));
         // Without a group nothing is committed, so an option may override the setting.
         if (!hasGroup && (line.has("offset") || line.has("from-beginning"))) {
@@ -221,7 +221,7 @@ final class ProducerAndConsumerTools {
 
     static TranslatedKafkaCommand measureProducer(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = PRODUCER_PERFORMANCE.parse(arguments, lookups);
-        KafkaToolClientConfigTranslator producer = new KafkaToolClientConfigTranslator(line);
+        ClientConfigTranslator producer = new ClientConfigTranslator(line);
         double rate = number("--throughput", line.one("throughput").orElse("-1"));
         KafkaToolCommandLine.Command command = line.command("perf", "produce")
                 .named(line.required("topic"))
@@ -236,13 +236,12 @@ final class ProducerAndConsumerTools {
         producer.noteIgnored();
         return new TranslatedKafkaCommand(
                 line,
-                new KafkaToolAutoCreateTrigger(line.required("topic")),
+                new AutoCreateTrigger(line.required("topic")),
                 List.of(step(command, PerfTestToolFormatter::produced)));
     }
 
     /** As in Kafka, a duration alone turns transactions on, with an id that fences no other run. */
-    private static Optional<String> transactionalId(
-            KafkaToolCommandLine line, KafkaToolClientConfigTranslator producer) {
+    private static Optional<String> transactionalId(KafkaToolCommandLine line, ClientConfigTranslator producer) {
         Optional<String> setting = producer.take("transactional.id").filter(id -> !id.isEmpty());
         return line.one("transactional-id")
                 .or(() -> setting)
@@ -251,7 +250,7 @@ final class ProducerAndConsumerTools {
 
     static TranslatedKafkaCommand measureConsumer(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = CONSUMER_PERFORMANCE.parse(arguments, lookups);
-        new KafkaToolClientConfigTranslator(line).noteIgnored();
+        new ClientConfigTranslator(line).noteIgnored();
         Optional<String> idleSeconds = line.one("timeout").map(ms -> seconds("--timeout", ms));
         return TranslatedKafkaCommand.of(
                 line,

@@ -9,23 +9,39 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A search for the name of a class has one answer in the main code of all modules. */
+/**
+ * No two public classes in the main code of all modules have the same name, so an import has one candidate. A
+ * package-private class needs no unique name, and so need not repeat its package.
+ */
 @Tag("packaging")
 @Tag("quick")
 final class ClassNamesTest {
+    /** Only the declaration of a top-level class starts in the first column. */
+    private static final Pattern PUBLIC_CLASS = Pattern.compile("^public ", Pattern.MULTILINE);
 
     @Test
-    void everyClassNameStandsOnce() throws IOException {
-        Map<String, List<Path>> byName = mainSources().stream()
+    void publicClassNamesAreUnique() throws IOException {
+        Map<String, List<Path>> byName = publicClasses().stream()
                 .collect(Collectors.groupingBy(file -> file.getFileName().toString()));
 
         assertThat(byName).containsKeys("RecordBatch.java", "ClusterImage.java", "Consumer.java", "BrokerMain.java");
         assertThat(byName.values()).filteredOn(files -> files.size() > 1).isEmpty();
+    }
+
+    private static List<Path> publicClasses() throws IOException {
+        List<Path> classes = new ArrayList<>();
+        for (Path file : mainSources()) {
+            if (PUBLIC_CLASS.matcher(Files.readString(file)).find()) {
+                classes.add(file);
+            }
+        }
+        return classes;
     }
 
     static List<Path> mainSources() throws IOException {

@@ -5,8 +5,8 @@ import static io.lograft.it.security.KafkaStateLoads.ROUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
@@ -110,7 +110,7 @@ final class FullMemoryPlanTest {
         System.out.printf(
                 "%s%nlive heap: %d MiB, direct buffers: %d MiB%n", full, liveBytes >> 20, full.directBytes() >> 20);
         assertThat(full.freeSharedBytes()).isPositive();
-        assertThat(full.refusals(BrokerOverloadLimit.HEAP)).isPositive();
+        assertThat(full.refusals(OverloadLimitName.HEAP)).isPositive();
         assertThatThrownBy(clients::publishLargeRecord).hasMessageContaining("(limit ");
         brokers.awaitReady(List.of(1));
         assertThat(KafkaStateLoads.commit(kafka, 0, ""))

@@ -1,7 +1,7 @@
 package io.lograft.it.security;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.it.fixtures.Prometheus;
 import java.io.IOException;
 import java.util.stream.Collectors;
@@ -39,7 +39,7 @@ record MemoryPlanUsage(String page) {
         return value("jvm_buffer_memory_used_bytes{id=\"direct\"}");
     }
 
-    long refusals(BrokerOverloadLimit limit) {
+    long refusals(OverloadLimitName limit) {
         return value("lograft_limit_refusals_total{limit=\"" + limit.label() + "\"}");
     }
 

@@ -22,8 +22,8 @@ import io.lograft.broker.app.member.BrokerStartWaitReporter;
 import io.lograft.broker.app.member.KnownVotersFile;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
+import io.lograft.broker.app.process.FileDescriptorBudget;
 import io.lograft.broker.app.process.IdleMemoryReleaser;
-import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.app.process.OsNetworkThreadInspector;
 import io.lograft.broker.app.process.ThreadPoolSizing;
 import io.lograft.broker.app.remote.RemoteStorageAdminWiring;
@@ -235,7 +235,7 @@ public final class BrokerNode implements AutoCloseable {
                 config.brokerId(),
                 FileSystemLogDirectory.of(
                         config.storage().directories(),
-                        OpenFileLimit.openFiles(config.storage().openFilesMax())));
+                        FileDescriptorBudget.openFiles(config.storage().openFilesMax())));
         systemThreads = new PlatformThreadSource(transport.threads(), fatal);
         knownVoters = new KnownVotersFile(
                 BrokerDirectoryLayout.quorum(config).dir(), config.metadata().voters());

@@ -40,7 +40,7 @@ public final class ConnectionLimitTracker<C> {
     private static final int SAVED_PAUSE_MS_PER_SLOT = 2;
 
     /** A connection that has to be closed. */
-    public record Closing<C>(C connection, BrokerOverloadLimit limit, String why) {}
+    public record Closing<C>(C connection, OverloadLimitName limit, String why) {}
 
     private record Client(String address, Tenant tenant) {}
 
@@ -126,7 +126,7 @@ public final class ConnectionLimitTracker<C> {
         while (pending.size() > pendingMax()) {
             closings.add(new Closing<>(
                     pending.evict(),
-                    BrokerOverloadLimit.NEW_CONNECTIONS,
+                    OverloadLimitName.NEW_CONNECTIONS,
                     "closed the oldest of " + (pending.size() + 1) + " connections that have not signed in"));
         }
         return closings;
@@ -144,21 +144,21 @@ public final class ConnectionLimitTracker<C> {
         // Operators and health probes use this port, so no setting closes it to their address.
         int ofAddressMax = Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address));
         return arriveAmong(
-                http, limits.httpMax(), ofAddressMax, BrokerOverloadLimit.HTTP_CONNECTIONS, connection, address);
+                http, limits.httpMax(), ofAddressMax, OverloadLimitName.HTTP_CONNECTIONS, connection, address);
     }
 
     /** Adds a connection to the schema registry. It uses one of the clients' descriptors, not one of the probes'. */
     public List<Closing<C>> arriveForRegistry(C connection, String address) {
-        return arriveAtApi(registry, BrokerOverloadLimit.REGISTRY_CONNECTIONS, connection, address);
+        return arriveAtApi(registry, OverloadLimitName.REGISTRY_CONNECTIONS, connection, address);
     }
 
     /** Adds a connection to the {@code rest://} listener, whose separate limit equals the registry's. */
     public List<Closing<C>> arriveForRest(C connection, String address) {
-        return arriveAtApi(rest, BrokerOverloadLimit.REST_CONNECTIONS, connection, address);
+        return arriveAtApi(rest, OverloadLimitName.REST_CONNECTIONS, connection, address);
     }
 
     private List<Closing<C>> arriveAtApi(
-            PendingConnections<C> open, BrokerOverloadLimit limit, C connection, String address) {
+            PendingConnections<C> open, OverloadLimitName limit, C connection, String address) {
         long left = limits.descriptors() - limits.reserve() - settledDescriptors() + open.size();
         int countMax = (int) Math.min(limits.registryMax(), Math.max(NEW_OF_ADDRESS_MIN, left));
         return arriveAmong(open, countMax, config.maxOf(address), limit, connection, address);
@@ -168,7 +168,7 @@ public final class ConnectionLimitTracker<C> {
             PendingConnections<C> open,
             int countMax,
             int ofAddressMax,
-            BrokerOverloadLimit limit,
+            OverloadLimitName limit,
             C connection,
             String address) {
         open.add(connection, address);
@@ -195,7 +195,7 @@ public final class ConnectionLimitTracker<C> {
         boolean isAtLimit = clients.size() >= limits.clientsMax()
                 || settledDescriptors() >= limits.descriptors() - limits.reserve();
         boolean isFull = isAtLimit || !heap.takesSessionBeside(countOf(tenant));
-        BrokerOverloadLimit limit = isAtLimit ? BrokerOverloadLimit.CONNECTIONS : BrokerOverloadLimit.HEAP;
+        OverloadLimitName limit = isAtLimit ? OverloadLimitName.CONNECTIONS : OverloadLimitName.HEAP;
         Optional<C> displaced = isFull ? newestOfMajority(tenant) : Optional.empty();
         String full = "this broker has " + clients.size() + " connections of clients and takes no more";
         if (isFull && displaced.isEmpty()) {
@@ -242,7 +242,7 @@ public final class ConnectionLimitTracker<C> {
         String why = "closed the oldest of " + unverified.size() + " connections that claim to be a broker's";
         C oldest = unverified.evict();
         brokers.remove(oldest);
-        return Optional.of(new Closing<>(oldest, BrokerOverloadLimit.UNVERIFIED_BROKERS, why));
+        return Optional.of(new Closing<>(oldest, OverloadLimitName.UNVERIFIED_BROKERS, why));
     }
 
     /**
@@ -297,7 +297,7 @@ public final class ConnectionLimitTracker<C> {
     private Closing<C> tooManyOf(String address, C connection) {
         return new Closing<>(
                 connection,
-                BrokerOverloadLimit.CONNECTIONS_OF_ADDRESS,
+                OverloadLimitName.CONNECTIONS_OF_ADDRESS,
                 "address " + address + " may have " + config.maxOf(address) + " connections to this broker");
     }
 

@@ -53,7 +53,7 @@ public final class GroupCoordinatorMemoryBudget {
     /** Counts a refusal, and returns its failure. */
     public Failure refuse(String groupId) {
         return refusals.refuse(
-                bytes() < bytesMax ? BrokerOverloadLimit.HEAP : BrokerOverloadLimit.GROUP_STATE,
+                bytes() < bytesMax ? OverloadLimitName.HEAP : OverloadLimitName.GROUP_STATE,
                 "the groups at this broker take " + bytes() + " bytes, so group '" + ClientUsageKey.shortened(groupId)
                         + "' cannot be created or grow; delete unused groups, or lower offsets.retention.minutes");
     }

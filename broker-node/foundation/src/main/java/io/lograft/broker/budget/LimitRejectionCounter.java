@@ -10,10 +10,10 @@ import org.slf4j.LoggerFactory;
 public final class LimitRejectionCounter {
     private static final Logger LOG = LoggerFactory.getLogger(LimitRejectionCounter.class);
 
-    private final Map<BrokerOverloadLimit, Long> counts = new ConcurrentHashMap<>();
+    private final Map<OverloadLimitName, Long> counts = new ConcurrentHashMap<>();
 
     /** Counts a refusal, and returns its failure. Logs the 1st, 2nd, 4th and so on, so a flood cannot fill the log. */
-    public Failure refuse(BrokerOverloadLimit limit, String why) {
+    public Failure refuse(OverloadLimitName limit, String why) {
         Failure failure = limit.failure(why);
         long count = counts.merge(limit, 1L, Long::sum);
         if (Long.bitCount(count) == 1) {
@@ -22,7 +22,7 @@ public final class LimitRejectionCounter {
         return failure;
     }
 
-    public long of(BrokerOverloadLimit limit) {
+    public long of(OverloadLimitName limit) {
         return counts.getOrDefault(limit, 0L);
     }
 }

@@ -149,7 +149,7 @@ public final class ProducerStateBudget {
         }
         refusingUntilMs = nowMs + REFUSAL_REPORTED_MS;
         return Optional.of(refusals.refuse(
-                hasHeap ? BrokerOverloadLimit.PRODUCER_STATES : BrokerOverloadLimit.HEAP,
+                hasHeap ? OverloadLimitName.PRODUCER_STATES : OverloadLimitName.HEAP,
                 "this broker has " + states() + " producer states, and takes no new producer of " + tenant
                         + " (client id '" + ClientUsageKey.shortened(clientId)
                         + "') until some expire; reuse producers instead of creating new ones"));

@@ -42,7 +42,7 @@ public final class TransactionalIdMemoryBudget {
     /** Counts a refusal, and returns its failure. */
     public Failure refuse() {
         return refusals.refuse(
-                BrokerOverloadLimit.HEAP,
+                OverloadLimitName.HEAP,
                 "this broker has no memory for another transactional id, and its ids take " + bytes.get()
                         + " bytes; lower transactional.id.expiration.ms, or give the brokers a larger heap");
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.http;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -24,16 +24,14 @@ record HttpBodyMemoryBudget(int bytesMax, TenantFairSharePool largeBytes) {
 
     /** Counts a body that is beyond the size limit, and returns its failure. */
     Failure tooLarge(String what, LimitRejectionCounter refusals) {
-        Failure failure =
-                refusals.refuse(BrokerOverloadLimit.HTTP_BODY_SIZE, what + " may have " + bytesMax + " bytes");
+        Failure failure = refusals.refuse(OverloadLimitName.HTTP_BODY_SIZE, what + " may have " + bytesMax + " bytes");
         return HttpFailures.withStatus(failure.withCode(ErrorCode.INVALID_REQUEST), 413);
     }
 
     /** Counts a body for which the pool has no room, and returns its failure. */
     static Failure noRoom(LimitRejectionCounter refusals) {
         return HttpFailures.withHeader(
-                refusals.refuse(
-                        BrokerOverloadLimit.HTTP_BODY_MEMORY, "too many large requests are arriving; try again"),
+                refusals.refuse(OverloadLimitName.HTTP_BODY_MEMORY, "too many large requests are arriving; try again"),
                 "Retry-After",
                 1);
     }

@@ -1,8 +1,8 @@
 package io.lograft.broker.http;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 
@@ -37,8 +37,8 @@ record HttpResponseMemoryLimiter(BrokerResourcePools budgets, HttpApi api, Tenan
     }
 
     private RequestFailedException refusal() {
-        BrokerOverloadLimit limit =
-                api.carriesRecords() ? BrokerOverloadLimit.RESPONSE_MEMORY : BrokerOverloadLimit.HTTP_RESPONSES;
+        OverloadLimitName limit =
+                api.carriesRecords() ? OverloadLimitName.RESPONSE_MEMORY : OverloadLimitName.HTTP_RESPONSES;
         return new RequestFailedException(
                 budgets.refusals().refuse(limit, tenant + " leaves too many responses unread"));
     }

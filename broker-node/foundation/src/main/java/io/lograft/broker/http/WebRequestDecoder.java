@@ -1,8 +1,8 @@
 package io.lograft.broker.http;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.transport.BrokerTls;
@@ -172,7 +172,7 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     /** Refuses the request whose body has not grown by {@link #PROGRESS_BYTES} within this time. */
     void refuseAsSlow(Duration stepTimeMax, ChannelHandlerContext context) {
         Failure slow = refusals.refuse(
-                BrokerOverloadLimit.HTTP_BODY_RATE,
+                OverloadLimitName.HTTP_BODY_RATE,
                 "a request's body must arrive at " + PROGRESS_BYTES + " bytes in " + stepTimeMax.toSeconds()
                         + " s, or faster");
         refuse(HttpFailures.withStatus(slow.withCode(ErrorCode.REQUEST_TIMED_OUT), 408), context);

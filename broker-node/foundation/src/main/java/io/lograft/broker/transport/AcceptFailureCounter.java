@@ -1,7 +1,7 @@
 package io.lograft.broker.transport;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -28,7 +28,7 @@ class AcceptFailureCounter extends ChannelInboundHandlerAdapter {
             return;
         }
         refusals.refuse(
-                BrokerOverloadLimit.OPEN_FILES,
+                OverloadLimitName.OPEN_FILES,
                 "cannot accept a connection at " + port.channel().localAddress() + ": " + cause.getMessage());
         ChannelConfig config = port.channel().config();
         if (config.isAutoRead()) {

@@ -1,6 +1,5 @@
 package io.lograft.broker.transport;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimitTracker;
 import io.lograft.broker.budget.ConnectionLimitTracker.Closing;
@@ -9,6 +8,7 @@ import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.ConnectionRateLimiter;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter;
@@ -203,7 +203,7 @@ public final class ConnectionAdmission {
                 if (!permit.isAdmitted()) {
                     String why =
                             "a client at " + permit.address() + " did not sign in within " + time.toSeconds() + " s";
-                    budgets.refusals().refuse(BrokerOverloadLimit.SIGN_IN_TIME, why);
+                    budgets.refusals().refuse(OverloadLimitName.SIGN_IN_TIME, why);
                     ConnectionCloser.closeGracefully(connection);
                 }
             };
@@ -252,7 +252,7 @@ public final class ConnectionAdmission {
                     + " that claims to be a broker's, because such connections hold too much memory";
             largest.channel()
                     .eventLoop()
-                    .execute(() -> close(new Closing<>(largest, BrokerOverloadLimit.UNVERIFIED_BROKERS, why)));
+                    .execute(() -> close(new Closing<>(largest, OverloadLimitName.UNVERIFIED_BROKERS, why)));
         }
     }
 
@@ -299,7 +299,7 @@ public final class ConnectionAdmission {
                 long nowMs =
                         TimeUnit.NANOSECONDS.toMillis(port.executor().ticker().nanoTime());
                 if (rate.hasDelayed(nowMs)) {
-                    budgets.refusals().refuse(BrokerOverloadLimit.CONNECTION_RATE, "new connections have to wait");
+                    budgets.refusals().refuse(OverloadLimitName.CONNECTION_RATE, "new connections have to wait");
                 }
                 long pauseMs = rate.pauseMs(nowMs);
                 // Connections that were accepted together may still come after a pause has begun.

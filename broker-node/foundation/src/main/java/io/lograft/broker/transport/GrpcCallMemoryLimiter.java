@@ -12,8 +12,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -136,13 +136,13 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
                 && !leases.responses().hasRoom(-budgets.responses().shareMax() / TOLERANCE_PARTS)) {
             return refuse(
                     call,
-                    BrokerOverloadLimit.RESPONSE_MEMORY,
+                    OverloadLimitName.RESPONSE_MEMORY,
                     leases.permit().tenant() + " leaves too many responses unread");
         }
         if (isWatch && !leases.watches().tryTake(1)) {
             return refuse(
                     call,
-                    BrokerOverloadLimit.METADATA_WATCHES,
+                    OverloadLimitName.METADATA_WATCHES,
                     leases.permit().tenant() + " has too many clients at this broker");
         }
         Counted<Q, R> counted = new Counted<>(call, leases, method);
@@ -150,7 +150,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
                 next.startCall(counted, headers), () -> leases.watches().release(isWatch ? 1 : 0));
     }
 
-    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, BrokerOverloadLimit limit, String why) {
+    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, OverloadLimitName limit, String why) {
         StatusRuntimeException busy = GrpcErrors.exception(budgets.refusals().refuse(limit, why));
         call.close(busy.getStatus(), busy.getTrailers());
         return new ServerCall.Listener<>() {};
@@ -207,7 +207,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
             if (isUnary && givesRecords && bytes > 0 && !leases.responses().hasRoom(bytes)) {
                 refuse(
                         this,
-                        BrokerOverloadLimit.RESPONSE_MEMORY,
+                        OverloadLimitName.RESPONSE_MEMORY,
                         leases.permit().tenant() + " leaves too many responses unread");
                 return;
             }
@@ -271,7 +271,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
                     } else {
                         refuse(
                                 Counted.this,
-                                BrokerOverloadLimit.QUEUED_REQUESTS,
+                                OverloadLimitName.QUEUED_REQUESTS,
                                 "too many requests of " + leases.permit().tenant() + " wait at this broker");
                     }
                 }

@@ -2,7 +2,7 @@ package io.lograft.broker.transport;
 
 import com.google.rpc.Status;
 import io.grpc.protobuf.StatusProto;
-import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.transport.Http2Tuning;
 import io.lograft.client.transport.Http2WindowTuner;
@@ -130,7 +130,7 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
                     + header.getKey().length();
         }
         if (!calls.tryTake(bytes)) {
-            refuse(stream, BrokerOverloadLimit.OPEN_CALLS, permit.tenant() + " has too many calls open at this broker");
+            refuse(stream, OverloadLimitName.OPEN_CALLS, permit.tenant() + " has too many calls open at this broker");
             return false;
         }
         call.callBytes = bytes;
@@ -198,7 +198,7 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
         }
         refuse(
                 stream,
-                BrokerOverloadLimit.REQUEST_MEMORY,
+                OverloadLimitName.REQUEST_MEMORY,
                 "this broker has no memory for more requests of " + permit.tenant());
     }
 
@@ -231,7 +231,7 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
                 && !permit.isBroker()) {
             refuse(
                     stream,
-                    BrokerOverloadLimit.REQUEST_TIME,
+                    OverloadLimitName.REQUEST_TIME,
                     "a request of " + permit.tenant() + " did not arrive within " + WAIT_TICKS_MAX + " s");
             return;
         }
@@ -241,7 +241,7 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
         }
     }
 
-    private void refuse(Http2Stream stream, BrokerOverloadLimit limit, String why) throws Http2Exception {
+    private void refuse(Http2Stream stream, OverloadLimitName limit, String why) throws Http2Exception {
         release(stream.getProperty(key));
         Failure failure = admission.budgets().refusals().refuse(limit, why);
         // Trailers would wait behind responses that the client does not read.
@@ -250,9 +250,7 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
         listener.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
         if (canSendStatus) {
             Status status = StatusProto.fromThrowable(GrpcErrors.exception(
-                    limit == BrokerOverloadLimit.REQUEST_TIME
-                            ? failure.withCode(ErrorCode.REQUEST_TIMED_OUT)
-                            : failure));
+                    limit == OverloadLimitName.REQUEST_TIME ? failure.withCode(ErrorCode.REQUEST_TIMED_OUT) : failure));
             Http2Headers trailers = new DefaultHttp2Headers();
             if (!stream.isHeadersSent()) {
                 trailers.status("200").set("content-type", "application/grpc");

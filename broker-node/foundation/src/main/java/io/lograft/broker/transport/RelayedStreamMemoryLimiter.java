@@ -1,8 +1,8 @@
 package io.lograft.broker.transport;
 
 import io.grpc.StatusRuntimeException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.transport.Http2Tuning;
@@ -69,6 +69,6 @@ final class RelayedStreamMemoryLimiter {
     /** Counts a rejection, and returns the BUSY error that ends the call. */
     private StatusRuntimeException refusal() {
         return GrpcErrors.exception(refusals.refuse(
-                BrokerOverloadLimit.RELAYED_RESPONSES, tenant + " leaves too many relayed streams unread"));
+                OverloadLimitName.RELAYED_RESPONSES, tenant + " leaves too many relayed streams unread"));
     }
 }

@@ -59,7 +59,7 @@ final class ConnectionLimitTrackerTest {
         }
         Closing<String> refused = join("bob5", HERE, "bob").orElseThrow();
         assertThat(refused.connection()).isEqualTo("bob5");
-        assertThat(refused.limit()).isEqualTo(BrokerOverloadLimit.CONNECTIONS);
+        assertThat(refused.limit()).isEqualTo(OverloadLimitName.CONNECTIONS);
         assertThat(table.counts().clients()).isEqualTo(10);
     }
 
@@ -124,7 +124,7 @@ final class ConnectionLimitTrackerTest {
         assertThat(table.arriveAsClient("third", HERE))
                 .containsExactly(new Closing<>(
                         "third",
-                        BrokerOverloadLimit.CONNECTIONS_OF_ADDRESS,
+                        OverloadLimitName.CONNECTIONS_OF_ADDRESS,
                         "address 10.0.0.1 may have 2 connections to this broker"));
         assertThat(table.arriveAsClient("banned", THERE)).hasSize(1);
     }
@@ -134,7 +134,7 @@ final class ConnectionLimitTrackerTest {
         limitAddresses(2, Map.of());
         fill("alice", 2);
         assertThat(join("third", HERE, "bob").orElseThrow().limit())
-                .isEqualTo(BrokerOverloadLimit.CONNECTIONS_OF_ADDRESS);
+                .isEqualTo(OverloadLimitName.CONNECTIONS_OF_ADDRESS);
         for (int i = 0; i < 40; i++) {
             table.arrive("s" + i, HERE);
         }

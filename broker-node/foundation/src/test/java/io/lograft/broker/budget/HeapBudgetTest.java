@@ -147,7 +147,7 @@ final class HeapBudgetTest {
             closing = connections.admitClient(count, "host", USER);
         } while (closing.isEmpty());
 
-        assertThat(closing.get().limit()).isEqualTo(BrokerOverloadLimit.HEAP);
+        assertThat(closing.get().limit()).isEqualTo(OverloadLimitName.HEAP);
         assertThat(count).isGreaterThan(500);
         for (int i = 1; i <= HeapAccount.FEW_SESSIONS; i++) {
             connections.arrive(-i, "other");

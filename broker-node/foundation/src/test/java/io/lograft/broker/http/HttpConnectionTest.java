@@ -7,8 +7,8 @@ import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.Clock;
@@ -167,7 +167,7 @@ final class HttpConnectionTest {
                 .contains("Connection: close");
         assertThat(ask("x".repeat(1 << 20))).isEmpty();
         assertClosedAfter(30);
-        assertCounted("INVALID_REQUEST", BrokerOverloadLimit.HTTP_BODY_SIZE);
+        assertCounted("INVALID_REQUEST", OverloadLimitName.HTTP_BODY_SIZE);
     }
 
     @Test
@@ -193,7 +193,7 @@ final class HttpConnectionTest {
         assertThat(pool.held()).isZero();
         assertThat(ask(post(110_000))).startsWith("HTTP/1.1 503").contains("Retry-After: 1");
         assertThat(pool.held()).isZero();
-        assertCounted("BUSY", BrokerOverloadLimit.HTTP_BODY_MEMORY);
+        assertCounted("BUSY", OverloadLimitName.HTTP_BODY_MEMORY);
     }
 
     @Test
@@ -213,7 +213,7 @@ final class HttpConnectionTest {
 
         assertThat(responses()).startsWith("HTTP/1.1 408").contains("Connection: close");
         assertThat(pool.held()).isZero();
-        assertCounted("REQUEST_TIMED_OUT", BrokerOverloadLimit.HTTP_BODY_RATE);
+        assertCounted("REQUEST_TIMED_OUT", OverloadLimitName.HTTP_BODY_RATE);
         assertClosedAfter(30);
     }
 
@@ -254,7 +254,7 @@ final class HttpConnectionTest {
         assertThat(postEncoded("gzip", gzip("a"), gzip("b"))).endsWith("body ab\n");
         assertThat(postEncoded("GZIP", gzip("x".repeat(100_000)))).startsWith("HTTP/1.1 200");
         assertThat(postEncoded("gzip", gzip("x".repeat(100_001)))).startsWith("HTTP/1.1 413");
-        assertCounted("INVALID_REQUEST", BrokerOverloadLimit.HTTP_BODY_SIZE);
+        assertCounted("INVALID_REQUEST", OverloadLimitName.HTTP_BODY_SIZE);
         try (TenantFairSharePool.Lease other = pool.lease(Tenant.at("127.0.0.1"))) {
             other.take(100_000);
             assertThat(postEncoded("gzip", gzip("x".repeat(100_000)))).startsWith("HTTP/1.1 503");
@@ -395,7 +395,7 @@ final class HttpConnectionTest {
         return routes.serve(new WebRequest("GET", "/large", Map.of("from", List.of(address)), ByteString.EMPTY, link));
     }
 
-    private void assertCounted(String error, BrokerOverloadLimit limit) {
+    private void assertCounted(String error, OverloadLimitName limit) {
         assertThat(meters.metrics()).contains("request=\"Body\",error=\"" + error + "\"} 1");
         assertThat(budgets.refusals().of(limit)).isOne();
     }

@@ -18,13 +18,13 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.GroupServiceGrpc;
@@ -105,8 +105,7 @@ final class ConnectionAdmissionTest {
             publish(new Client<>());
             begun.take();
             silent.getInputStream().readAllBytes();
-            assertThat(budgets.refusals().of(BrokerOverloadLimit.NEW_CONNECTIONS))
-                    .isEqualTo(1);
+            assertThat(budgets.refusals().of(OverloadLimitName.NEW_CONNECTIONS)).isEqualTo(1);
         }
     }
 
@@ -241,8 +240,7 @@ final class ConnectionAdmissionTest {
         publish(new Client<>()).onNext(record(900 << 10));
 
         client.failure.join();
-        assertThat(budgets.refusals().of(BrokerOverloadLimit.UNVERIFIED_BROKERS))
-                .isEqualTo(1);
+        assertThat(budgets.refusals().of(OverloadLimitName.UNVERIFIED_BROKERS)).isEqualTo(1);
     }
 
     private <Q, R> ClientCall<Q, R> relayedCall(MethodDescriptor<Q, R> method) {

@@ -3,8 +3,8 @@ package io.lograft.broker.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import java.util.ArrayDeque;
@@ -43,7 +43,7 @@ final class RelayedStreamMemoryLimiterTest {
 
         afterGrace.remove().run();
         assertThat(refusals).hasSize(1);
-        assertThat(counts.of(BrokerOverloadLimit.RELAYED_RESPONSES)).isEqualTo(1);
+        assertThat(counts.of(OverloadLimitName.RELAYED_RESPONSES)).isEqualTo(1);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.lograft.broker.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.broker.usage.UnservedRequestTracker.Request;
 import io.lograft.broker.usage.UnservedRequestTracker.Unserved;
@@ -99,7 +99,7 @@ class UnservedRequestTrackerTest {
                 new Failure(ErrorCode.NOT_LEADER, ""),
                 new Failure(ErrorCode.OFFSET_OUT_OF_RANGE, ""),
                 new Failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED, ""),
-                BrokerOverloadLimit.OPEN_CALLS.failure("too many calls"));
+                OverloadLimitName.OPEN_CALLS.failure("too many calls"));
         mistakes.forEach(mistake -> tracker.begin(WRITES).refused(mistake));
         assertThat(tracker.unserved()).isEmpty();
 

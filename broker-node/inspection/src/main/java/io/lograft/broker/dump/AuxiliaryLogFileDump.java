@@ -84,7 +84,7 @@ final class AuxiliaryLogFileDump {
         if (!isKnown(name)) {
             return false;
         }
-        Optional<byte[]> content = ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX);
+        Optional<byte[]> content = ReadOnlyFiles.readWhole(path, TextFileReader.SIZE_BYTES_MAX);
         if (content.isEmpty()) {
             out.notice(path, -1, -1, "the file vanished before it was read");
             return true;
@@ -231,8 +231,7 @@ final class AuxiliaryLogFileDump {
 
     private static void epochs(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "leader-epochs", content.length);
-        Optional<EpochHistory> history =
-                LogDumpTextFileReader.checkpoint(content).flatMap(EpochHistory::parse);
+        Optional<EpochHistory> history = TextFileReader.checkpoint(content).flatMap(EpochHistory::parse);
         if (history.isEmpty()) {
             out.problem(
                     path, 0, -1, "not a version 0 checkpoint with the stated number of entries, both numbers rising");
@@ -245,7 +244,7 @@ final class AuxiliaryLogFileDump {
 
     private static void damagedRanges(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "damaged-ranges", content.length);
-        Optional<KnownDamage> damage = LogDumpTextFileReader.checkpoint(content).flatMap(KnownDamage::parse);
+        Optional<KnownDamage> damage = TextFileReader.checkpoint(content).flatMap(KnownDamage::parse);
         if (damage.isEmpty()) {
             out.problem(path, 0, -1, "not a version 0 checkpoint with the stated number of ranges");
             return;
@@ -267,8 +266,8 @@ final class AuxiliaryLogFileDump {
 
     private static void truncationPoint(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "truncation-point", content.length);
-        List<String> lines = LogDumpTextFileReader.checkpoint(content).orElse(List.of());
-        OptionalLong offset = lines.size() == 1 ? LogDumpTextFileReader.number(lines.getFirst()) : OptionalLong.empty();
+        List<String> lines = TextFileReader.checkpoint(content).orElse(List.of());
+        OptionalLong offset = lines.size() == 1 ? TextFileReader.number(lines.getFirst()) : OptionalLong.empty();
         if (offset.isEmpty()) {
             out.problem(path, 0, -1, "not a version 0 checkpoint with one offset");
             return;
@@ -282,16 +281,15 @@ final class AuxiliaryLogFileDump {
             out.notice(path, 0, -1, "the checkpoint is empty, as Kafka creates it; Lograft treats it as missing");
             return;
         }
-        Optional<List<String>> lines = LogDumpTextFileReader.checkpoint(content);
+        Optional<List<String>> lines = TextFileReader.checkpoint(content);
         if (lines.isEmpty()) {
             out.problem(path, 0, -1, "not a version 0 checkpoint with the stated number of entries");
             return;
         }
         for (int i = 0; i < lines.get().size(); i++) {
             String[] fields = lines.get().get(i).split(" ", -1);
-            OptionalLong partition =
-                    fields.length == 3 ? LogDumpTextFileReader.number(fields[1]) : OptionalLong.empty();
-            OptionalLong offset = fields.length == 3 ? LogDumpTextFileReader.number(fields[2]) : OptionalLong.empty();
+            OptionalLong partition = fields.length == 3 ? TextFileReader.number(fields[1]) : OptionalLong.empty();
+            OptionalLong offset = fields.length == 3 ? TextFileReader.number(fields[2]) : OptionalLong.empty();
             if (partition.isEmpty() || offset.isEmpty()) {
                 out.problem(path, -1, -1, "line " + (i + 3) + " is not a topic, a partition and an offset");
                 return;

@@ -14,13 +14,13 @@ final class IndexDump {
 
     static void dump(LogDumpOutput out, String path, long base) throws IOException {
         boolean isTimes = path.endsWith(LogDumpFileNames.TIME_INDEX);
-        int entryBytes = isTimes ? LogDumpIndexCursor.TIME_ENTRY_BYTES : LogDumpIndexCursor.OFFSET_ENTRY_BYTES;
-        Optional<LogDumpIndexCursor> opened = LogDumpIndexCursor.open(path, entryBytes);
+        int entryBytes = isTimes ? IndexCursor.TIME_ENTRY_BYTES : IndexCursor.OFFSET_ENTRY_BYTES;
+        Optional<IndexCursor> opened = IndexCursor.open(path, entryBytes);
         if (opened.isEmpty()) {
             out.notice(path, -1, base, "the index is missing");
             return;
         }
-        try (LogDumpIndexCursor entries = opened.get()) {
+        try (IndexCursor entries = opened.get()) {
             out.file(path, isTimes ? "time-index" : "offset-index", entries.sizeBytes());
             if (entries.surplusBytes() != 0) {
                 out.problem(
@@ -38,12 +38,12 @@ final class IndexDump {
         }
     }
 
-    private static LogDumpEntry offsetEntry(LogDumpIndexCursor entry, long offset) {
+    private static LogDumpEntry offsetEntry(IndexCursor entry, long offset) {
         long position = Integer.toUnsignedLong(entry.value());
         return new LogDumpEntry("offset-index-entry", new OffsetEntry(entry.index(), offset, position));
     }
 
-    private static LogDumpEntry timeEntry(LogDumpIndexCursor entry, long offset) {
+    private static LogDumpEntry timeEntry(IndexCursor entry, long offset) {
         return new LogDumpEntry("time-index-entry", new TimeEntry(entry.index(), entry.key(), offset));
     }
 }

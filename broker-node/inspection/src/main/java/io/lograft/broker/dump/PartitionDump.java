@@ -16,7 +16,7 @@ final class PartitionDump {
     private final LogDumpOutput out;
     private final LogDumpOptions options;
     private final PartitionDumpContext context;
-    private final LogDumpConsistencyVerifier checks;
+    private final ConsistencyVerifier checks;
     private final JournalDump journals;
     private final JournalDump.Range journaled;
     private final String directory;
@@ -28,7 +28,7 @@ final class PartitionDump {
         this.journaled = journals.rangeOf(directory);
         this.context = PartitionDumpContext.of(directory, options.isCompacted(), journaled.fromOffset());
         this.journals = journals;
-        this.checks = new LogDumpConsistencyVerifier(out, context);
+        this.checks = new ConsistencyVerifier(out, context);
     }
 
     /**
@@ -112,7 +112,7 @@ final class PartitionDump {
         boolean isSnapshot =
                 LogDumpFileNames.offset(name, LogDumpFileNames.SNAPSHOT).isPresent();
         if (isSnapshot && options.isVerifying() && !options.hasRange()) {
-            Optional<byte[]> content = ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX);
+            Optional<byte[]> content = ReadOnlyFiles.readWhole(path, TextFileReader.SIZE_BYTES_MAX);
             if (content.isPresent() && !checks.expectSnapshot(path, content.get())) {
                 out.notice(path, -1, -1, "too many producers to be compared with the log; checked for itself only");
             }

@@ -39,10 +39,9 @@ record PartitionDumpContext(
         long durable = isPartition ? Math.min(journaledFrom, durableOffset(parent, name, directory)) : 0;
         boolean isClean = ReadOnlyFiles.exists(parent + "/" + LogDumpFileNames.CLEAN)
                 || ReadOnlyFiles.exists(parent + "/" + LogDumpFileNames.KAFKA_CLEAN);
-        long recoveryPoint = isPartition
-                ? LogDumpTextFileReader.checkpointed(parent + "/" + LogDumpFileNames.RECOVERY_POINTS, name)
-                : 0;
-        Optional<EpochHistory> epochs = LogDumpTextFileReader.checkpoint(directory + "/" + LogDumpFileNames.EPOCHS)
+        long recoveryPoint =
+                isPartition ? TextFileReader.checkpointed(parent + "/" + LogDumpFileNames.RECOVERY_POINTS, name) : 0;
+        Optional<EpochHistory> epochs = TextFileReader.checkpoint(directory + "/" + LogDumpFileNames.EPOCHS)
                 .flatMap(EpochHistory::parse);
         return new PartitionDumpContext(
                 directory,
@@ -50,7 +49,7 @@ record PartitionDumpContext(
                 isPartition && isClean,
                 durable,
                 isCompacted ? Long.MAX_VALUE : compactedTo(parent, name, directory, isPartition),
-                isPartition ? LogDumpTextFileReader.checkpointed(parent + "/" + LogDumpFileNames.LOG_STARTS, name) : 0,
+                isPartition ? TextFileReader.checkpointed(parent + "/" + LogDumpFileNames.LOG_STARTS, name) : 0,
                 Math.min(recoveryPoint, durable),
                 epochs);
     }
@@ -60,30 +59,27 @@ record PartitionDumpContext(
      * point.
      */
     static long durableOffset(String logDirectory, String name, String directory) throws IOException {
-        long flushed = LogDumpTextFileReader.checkpointed(logDirectory + "/" + LogDumpFileNames.RECOVERY_POINTS, name);
-        long committed =
-                LogDumpTextFileReader.checkpointed(logDirectory + "/" + LogDumpFileNames.HIGH_WATERMARKS, name);
+        long flushed = TextFileReader.checkpointed(logDirectory + "/" + LogDumpFileNames.RECOVERY_POINTS, name);
+        long committed = TextFileReader.checkpointed(logDirectory + "/" + LogDumpFileNames.HIGH_WATERMARKS, name);
         long known = Math.max(flushed, committed);
         String truncation = directory + "/" + LogDumpFileNames.TRUNCATION_POINT;
         if (!ReadOnlyFiles.exists(truncation)) {
             return known;
         }
-        List<String> lines = LogDumpTextFileReader.checkpoint(truncation).orElse(List.of());
-        OptionalLong offset = lines.size() == 1 ? LogDumpTextFileReader.number(lines.getFirst()) : OptionalLong.empty();
+        List<String> lines = TextFileReader.checkpoint(truncation).orElse(List.of());
+        OptionalLong offset = lines.size() == 1 ? TextFileReader.number(lines.getFirst()) : OptionalLong.empty();
         return Math.min(known, offset.orElse(0));
     }
 
     private static long compactedTo(String parent, String name, String directory, boolean isPartition)
             throws IOException {
-        Optional<byte[]> own = ReadOnlyFiles.readWhole(
-                directory + "/" + LogDumpFileNames.COMPACTION, LogDumpTextFileReader.SIZE_BYTES_MAX);
+        Optional<byte[]> own =
+                ReadOnlyFiles.readWhole(directory + "/" + LogDumpFileNames.COMPACTION, TextFileReader.SIZE_BYTES_MAX);
         if (own.isPresent()) {
             // Even if the file is damaged, its presence shows that the log is compacted.
-            return LogDumpTextFileReader.field(own.get(), "cleaned_to").orElse(Long.MAX_VALUE);
+            return TextFileReader.field(own.get(), "cleaned_to").orElse(Long.MAX_VALUE);
         }
-        return isPartition
-                ? LogDumpTextFileReader.checkpointed(parent + "/" + LogDumpFileNames.CLEANER_OFFSETS, name)
-                : 0;
+        return isPartition ? TextFileReader.checkpointed(parent + "/" + LogDumpFileNames.CLEANER_OFFSETS, name) : 0;
     }
 
     /** Returns true if the partition belongs to {@code __consumer_offsets}. */

@@ -99,14 +99,13 @@ final class RecoveryPlanDump {
         }
         return new LogCheckpoints(
                 isClean,
-                LogDumpTextFileReader.checkpointed(root + LogDumpFileNames.RECOVERY_POINTS, folder),
-                LogDumpTextFileReader.checkpointed(root + LogDumpFileNames.HIGH_WATERMARKS, folder),
-                LogDumpTextFileReader.findCheckpointed(root + LogDumpFileNames.LOG_STARTS, folder)
+                TextFileReader.checkpointed(root + LogDumpFileNames.RECOVERY_POINTS, folder),
+                TextFileReader.checkpointed(root + LogDumpFileNames.HIGH_WATERMARKS, folder),
+                TextFileReader.findCheckpointed(root + LogDumpFileNames.LOG_STARTS, folder)
                         .orElse(-1));
     }
 
     private static byte[] read(String path) throws IOException {
-        return ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX)
-                .orElse(new byte[0]);
+        return ReadOnlyFiles.readWhole(path, TextFileReader.SIZE_BYTES_MAX).orElse(new byte[0]);
     }
 }

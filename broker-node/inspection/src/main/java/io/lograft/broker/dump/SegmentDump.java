@@ -38,13 +38,13 @@ final class SegmentDump {
     private final LogDumpOutput out;
     private final LogDumpOptions options;
     private final PartitionDumpContext context;
-    private final LogDumpConsistencyVerifier checks;
+    private final ConsistencyVerifier checks;
     private String path;
     private long base;
     private DumpedBatch suspect;
     private boolean isTorn;
 
-    SegmentDump(LogDumpOutput out, PartitionDumpContext context, LogDumpConsistencyVerifier checks) {
+    SegmentDump(LogDumpOutput out, PartitionDumpContext context, ConsistencyVerifier checks) {
         this.out = out;
         this.options = out.options();
         this.context = context;
@@ -56,7 +56,7 @@ final class SegmentDump {
             throws IOException {
         PartitionDumpContext alone = new PartitionDumpContext(
                 LogDumpFileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
-        SegmentDump dump = new SegmentDump(out, alone, new LogDumpConsistencyVerifier(out, alone));
+        SegmentDump dump = new SegmentDump(out, alone, new ConsistencyVerifier(out, alone));
         dump.path = file.path();
         dump.base = baseOffset;
         dump.walk(file, position, position + sizeBytes, Optional.empty());
@@ -69,7 +69,7 @@ final class SegmentDump {
         suspect = null;
         isTorn = false;
         if (!options.isVerifying()) {
-            try (LogDumpOffsetIndexLookup seek = LogDumpOffsetIndexLookup.open(path)) {
+            try (OffsetIndexLookup seek = OffsetIndexLookup.open(path)) {
                 dump(Optional.empty(), seek);
             }
             return !isTorn;
@@ -81,7 +81,7 @@ final class SegmentDump {
         return !isTorn;
     }
 
-    private void dump(Optional<SegmentIndexVerifier> indexes, LogDumpOffsetIndexLookup seek) throws IOException {
+    private void dump(Optional<SegmentIndexVerifier> indexes, OffsetIndexLookup seek) throws IOException {
         Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
         if (opened.isEmpty()) {
             out.notice(path, -1, base, "the file vanished before it was read; retention deletes old segments");

@@ -22,8 +22,8 @@ final class SegmentIndexVerifier implements Closeable {
     private final LogDumpOutput out;
     private final long base;
     private final boolean isClosed;
-    private final Optional<LogDumpIndexCursor> offsets;
-    private final Optional<LogDumpIndexCursor> times;
+    private final Optional<IndexCursor> offsets;
+    private final Optional<IndexCursor> times;
     private boolean hasOffsetEntry;
     private boolean hasTimeEntry;
     private long lastRelativeOffset = -1;
@@ -35,8 +35,8 @@ final class SegmentIndexVerifier implements Closeable {
             LogDumpOutput out,
             long base,
             boolean isClosed,
-            Optional<LogDumpIndexCursor> offsets,
-            Optional<LogDumpIndexCursor> times) {
+            Optional<IndexCursor> offsets,
+            Optional<IndexCursor> times) {
         this.out = out;
         this.base = base;
         this.isClosed = isClosed;
@@ -57,16 +57,16 @@ final class SegmentIndexVerifier implements Closeable {
                 out,
                 base,
                 isClosed,
-                open(out, stem + LogDumpFileNames.OFFSET_INDEX, base, LogDumpIndexCursor.OFFSET_ENTRY_BYTES),
-                open(out, stem + LogDumpFileNames.TIME_INDEX, base, LogDumpIndexCursor.TIME_ENTRY_BYTES));
+                open(out, stem + LogDumpFileNames.OFFSET_INDEX, base, IndexCursor.OFFSET_ENTRY_BYTES),
+                open(out, stem + LogDumpFileNames.TIME_INDEX, base, IndexCursor.TIME_ENTRY_BYTES));
         checks.nextOffsetEntry();
         checks.nextTimeEntry();
         return checks;
     }
 
-    private static Optional<LogDumpIndexCursor> open(LogDumpOutput out, String path, long base, int entryBytes)
+    private static Optional<IndexCursor> open(LogDumpOutput out, String path, long base, int entryBytes)
             throws IOException {
-        Optional<LogDumpIndexCursor> cursor = LogDumpIndexCursor.open(path, entryBytes);
+        Optional<IndexCursor> cursor = IndexCursor.open(path, entryBytes);
         if (cursor.isEmpty()) {
             if (ReadOnlyFiles.exists(
                     LogDumpFileNames.parent(path) + "/" + LogDumpFileNames.offsetName(base, LogDumpFileNames.LOG))) {
@@ -119,7 +119,7 @@ final class SegmentIndexVerifier implements Closeable {
     }
 
     private boolean checkOffsetEntry(DumpedBatch frame) {
-        LogDumpIndexCursor entry = offsets.get();
+        IndexCursor entry = offsets.get();
         long offset = base + entry.key();
         boolean fits = Integer.toUnsignedLong(entry.value()) == frame.position() && offset == frame.lastOffset();
         if (!fits) {
@@ -129,7 +129,7 @@ final class SegmentIndexVerifier implements Closeable {
     }
 
     private void checkTimeEntry(DumpedBatch frame) {
-        LogDumpIndexCursor entry = times.get();
+        IndexCursor entry = times.get();
         long offset = base + entry.value();
         if (entry.key() <= lastTimestampMs) {
             problem(entry, offset, "timestamp " + entry.key() + " is not greater than in the previous entry");
@@ -176,7 +176,7 @@ final class SegmentIndexVerifier implements Closeable {
         }
     }
 
-    private void beyond(LogDumpIndexCursor entry, long offset, boolean isTorn) {
+    private void beyond(IndexCursor entry, long offset, boolean isTorn) {
         String text = "entry " + entry.index() + ": offset " + offset + " lies beyond the end of the log";
         if (isTorn) {
             out.notice(entry.path(), entry.position(), offset, text);
@@ -185,7 +185,7 @@ final class SegmentIndexVerifier implements Closeable {
         }
     }
 
-    private void problem(LogDumpIndexCursor entry, long offset, String text) {
+    private void problem(IndexCursor entry, long offset, String text) {
         out.problem(entry.path(), entry.position(), offset, "entry " + entry.index() + ": " + text);
     }
 

@@ -44,7 +44,7 @@ final class TransactionIndexVerifier {
         indexPath = LogDumpFileNames.stem(path) + LogDumpFileNames.TRANSACTION_INDEX;
         isIndexDue = isClosed;
         indexed.clear();
-        ReadOnlyFiles.readWhole(indexPath, LogDumpTextFileReader.SIZE_BYTES_MAX)
+        ReadOnlyFiles.readWhole(indexPath, TextFileReader.SIZE_BYTES_MAX)
                 .ifPresent(content ->
                         AbortIndex.entriesOf(content).forEach(entry -> indexed.put(entry.markerOffset(), entry)));
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.log.state.ProducerStates;
 
@@ -91,7 +91,7 @@ final class ProducerStateLimiter implements AutoCloseable {
         while (dropPart()) {
             budget.refusals()
                     .refuse(
-                            BrokerOverloadLimit.PRODUCER_OVERFLOW,
+                            OverloadLimitName.PRODUCER_OVERFLOW,
                             name + " keeps only its newest " + states.count()
                                     + " producers, because this broker has far more than max.producer.states="
                                     + budget.statesMax());

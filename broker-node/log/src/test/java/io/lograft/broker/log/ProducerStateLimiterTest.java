@@ -2,8 +2,8 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -134,7 +134,7 @@ final class ProducerStateLimiterTest {
         assertThat(LongStream.range(3_700, 5_000)).allMatch(this::knows);
         assertThat(harness.log.checkSequence(BatchHeader.read(Batches.ofProducer(STEADY, 0, 45, "x"), 0)))
                 .isInstanceOf(SequenceCheckResult.Duplicate.class);
-        assertThat(budget.refusals().of(BrokerOverloadLimit.PRODUCER_OVERFLOW)).isPositive();
+        assertThat(budget.refusals().of(OverloadLimitName.PRODUCER_OVERFLOW)).isPositive();
     }
 
     @Test

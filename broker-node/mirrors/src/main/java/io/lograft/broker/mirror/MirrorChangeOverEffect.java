@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * An action that {@link MirrorChangeOver}, the state machine of a mirror's promotion or failover, requests next. Each
+ * An action that {@link MirrorChangeOverCore}, the state machine of a mirror's promotion or failover, requests next. Each
  * action's comment names the event that reports its success.
  */
 public sealed interface MirrorChangeOverEffect {

@@ -227,9 +227,9 @@ final class MirrorChangeOverTest {
         model.isSourceDown = true;
         assertThat(run.failure()).hasMessageContaining("may still have read.only=true at the source: a, b");
         assertThat(model.states()).containsOnly(MIRRORING);
-        assertThat(MirrorChangeOverUndo.isDueAt(FuzzedBroker.SELF, model.progress(), model.image()))
+        assertThat(MirrorChangeOverUndoCore.isDueAt(FuzzedBroker.SELF, model.progress(), model.image()))
                 .isTrue();
-        assertThat(MirrorChangeOverUndo.isDueAt(FuzzedBroker.OTHER, model.progress(), model.image()))
+        assertThat(MirrorChangeOverUndoCore.isDueAt(FuzzedBroker.OTHER, model.progress(), model.image()))
                 .isFalse();
         assertThat(model.change(new MirrorChange.Remove(MIRROR)).isOk()).isFalse();
 

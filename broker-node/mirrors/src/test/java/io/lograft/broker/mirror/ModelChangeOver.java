@@ -81,10 +81,10 @@ final class ModelChangeOver {
 
     /** One run of a core, which a test can leave at any step, as a broker that dies does. */
     final class Run {
-        private final MirrorChangeOverCore core;
+        private final ChangeOverProcedure core;
         private MirrorChangeOverEffect effect;
 
-        private Run(MirrorChangeOverCore core) {
+        private Run(ChangeOverProcedure core) {
             this.core = core;
             on(new MirrorChangeOverEvent.Done());
         }
@@ -147,13 +147,13 @@ final class ModelChangeOver {
     }
 
     private Run run(boolean isFailover, String... topics) {
-        MirrorChangeOver.Request request =
-                new MirrorChangeOver.Request(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
-        return new Run(new MirrorChangeOver(request, image(), ++lastId, FuzzedBroker.SELF));
+        MirrorChangeOverCore.Request request =
+                new MirrorChangeOverCore.Request(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
+        return new Run(new MirrorChangeOverCore(request, image(), ++lastId, FuzzedBroker.SELF));
     }
 
     Run undo() {
-        return new Run(MirrorChangeOverUndo.ofAbandoned(progress(), ++lastId, FuzzedBroker.OTHER));
+        return new Run(MirrorChangeOverUndoCore.ofAbandoned(progress(), ++lastId, FuzzedBroker.OTHER));
     }
 
     /** What the cluster does by itself after a broker has died. */

@@ -1,9 +1,9 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.ReadMemory;
@@ -76,7 +76,7 @@ public final class EmbeddedConsumerMemoryBudget {
             refusalCount.incrementAndGet();
             refusal = budgets.refusals()
                     .refuse(
-                            BrokerOverloadLimit.READ_MEMORY,
+                            OverloadLimitName.READ_MEMORY,
                             "this broker has no memory for " + bytes + " more bytes of records for " + tenant);
             return false;
         }

@@ -6,9 +6,9 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.GrpcCallerContext;
@@ -126,14 +126,14 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this.budgets = budgets;
         this.reading = reading;
         this.publishCalls = new SimpleApiCallExecutor(
-                BrokerOverloadLimit.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
+                OverloadLimitName.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
         this.publishStreams = new SimpleApiCallExecutor(
-                BrokerOverloadLimit.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
+                OverloadLimitName.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
         this.publishers = new NamedProducerPartitionLimiter(limits.publishStreams(), budgets.refusals());
         this.subscribeStreams = new SimpleApiCallExecutor(
-                BrokerOverloadLimit.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
+                OverloadLimitName.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
         this.fetchCalls = new SimpleApiCallExecutor(
-                BrokerOverloadLimit.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
+                OverloadLimitName.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
         publishStreams.countAgainst(
                 budgets.heap().account(MemoryBudgetCategory.PUBLISH_STREAMS), SimpleApiLimits.PUBLISH_STREAM_BYTES);
         subscribeStreams.countAgainst(

@@ -1,7 +1,7 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.LograftException;
@@ -75,7 +75,7 @@ final class NamedProducerPartitionLimiter {
 
     private Failure refuse(Tenant tenant) {
         return refusals.refuse(
-                BrokerOverloadLimit.PUBLISH_STREAMS,
+                OverloadLimitName.PUBLISH_STREAMS,
                 tenant + " has its share of the " + partitions.held()
                         + " partitions that the publishers at this broker write to");
     }

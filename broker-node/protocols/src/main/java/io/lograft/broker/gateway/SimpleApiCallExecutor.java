@@ -1,9 +1,9 @@
 package io.lograft.broker.gateway;
 
 import io.grpc.StatusRuntimeException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
@@ -18,14 +18,14 @@ import java.util.function.Consumer;
  * others. Thread-safe.
  */
 final class SimpleApiCallExecutor implements AutoCloseable {
-    private final BrokerOverloadLimit limit;
+    private final OverloadLimitName limit;
     private final TenantFairSharePool slots;
     private final BoundedVirtualThreadExecutor threads;
     private final LimitRejectionCounter refusals;
     private HeapAccount heap = HeapAccount.NONE;
 
     SimpleApiCallExecutor(
-            BrokerOverloadLimit limit, int perTenantMax, LimitRejectionCounter refusals, Consumer<Throwable> fatal) {
+            OverloadLimitName limit, int perTenantMax, LimitRejectionCounter refusals, Consumer<Throwable> fatal) {
         this.limit = limit;
         this.slots = TenantFairSharePool.withShare(perTenantMax);
         // Each thread holds a slot, so the slots are the limit.
@@ -51,7 +51,7 @@ final class SimpleApiCallExecutor implements AutoCloseable {
             slot.close();
             afterwards.run();
             String why = "this broker has no memory for another stream of " + tenant;
-            return Optional.of(GrpcErrors.exception(refusals.refuse(BrokerOverloadLimit.HEAP, why)));
+            return Optional.of(GrpcErrors.exception(refusals.refuse(OverloadLimitName.HEAP, why)));
         }
         boolean isTaken = slot.tryTake(1)
                 && threads.tryExecute(() -> {

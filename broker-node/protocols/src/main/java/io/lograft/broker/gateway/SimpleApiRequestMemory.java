@@ -1,8 +1,8 @@
 package io.lograft.broker.gateway;
 
 import io.grpc.StatusRuntimeException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.wire.GrpcErrors;
@@ -67,9 +67,7 @@ final class SimpleApiRequestMemory implements AutoCloseable {
     /** Counts a rejection, and returns the BUSY error that ends the call. */
     StatusRuntimeException refusal() {
         return GrpcErrors.exception(budgets.refusals()
-                .refuse(
-                        BrokerOverloadLimit.QUEUED_REQUESTS,
-                        "too many requests of " + tenant + " wait at this broker"));
+                .refuse(OverloadLimitName.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));
     }
 
     @Override

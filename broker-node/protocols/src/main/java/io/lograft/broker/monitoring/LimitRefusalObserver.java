@@ -1,7 +1,7 @@
 package io.lograft.broker.monitoring;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.model.Problem;
@@ -17,17 +17,17 @@ public final class LimitRefusalObserver implements BrokerHealthObserver.Source {
      * The limits at which any client is refused. The others refuse only a client that has used up its own share, or is too
      * slow. The limit on producers reports itself.
      */
-    private static final List<BrokerOverloadLimit> SHARED = List.of(
-            BrokerOverloadLimit.CONNECTIONS,
-            BrokerOverloadLimit.CONNECTION_RATE,
-            BrokerOverloadLimit.OPEN_FILES,
-            BrokerOverloadLimit.FETCH_MEMORY,
-            BrokerOverloadLimit.GROUP_STATE,
-            BrokerOverloadLimit.HEAP);
+    private static final List<OverloadLimitName> SHARED = List.of(
+            OverloadLimitName.CONNECTIONS,
+            OverloadLimitName.CONNECTION_RATE,
+            OverloadLimitName.OPEN_FILES,
+            OverloadLimitName.FETCH_MEMORY,
+            OverloadLimitName.GROUP_STATE,
+            OverloadLimitName.HEAP);
 
     private final List<LimitRejectionCounter> counters;
     private final UnservedRequestTracker refusals;
-    private final Map<BrokerOverloadLimit, Long> lastCounts = new EnumMap<>(BrokerOverloadLimit.class);
+    private final Map<OverloadLimitName, Long> lastCounts = new EnumMap<>(OverloadLimitName.class);
 
     public LimitRefusalObserver(List<LimitRejectionCounter> counters, LongSupplier nowMs) {
         this.counters = counters;
@@ -36,7 +36,7 @@ public final class LimitRefusalObserver implements BrokerHealthObserver.Source {
 
     @Override
     public void observe(HealthObservations observations) {
-        for (BrokerOverloadLimit limit : SHARED) {
+        for (OverloadLimitName limit : SHARED) {
             long count =
                     counters.stream().mapToLong(counter -> counter.of(limit)).sum();
             if (count > lastCounts.getOrDefault(limit, 0L)) {

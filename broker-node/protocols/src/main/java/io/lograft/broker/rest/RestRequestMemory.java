@@ -1,8 +1,8 @@
 package io.lograft.broker.rest;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.http.HttpFailures;
@@ -37,7 +37,7 @@ final class RestRequestMemory implements AutoCloseable {
     }
 
     private Failure refuse(String why) {
-        return budgets.refusals().refuse(BrokerOverloadLimit.QUEUED_REQUESTS, why);
+        return budgets.refusals().refuse(OverloadLimitName.QUEUED_REQUESTS, why);
     }
 
     @Override

@@ -11,8 +11,8 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -40,8 +40,7 @@ public final class ScriptedQueues implements QueueOperations {
     private int workerCount;
 
     @Override
-    public BrokerQueueWorkerSession open(
-            String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener) {
+    public WorkerSession open(String queue, String member, QueueWorkerKind kind, WorkerSession.Listener listener) {
         return new Worker(++workerCount);
     }
 
@@ -73,7 +72,7 @@ public final class ScriptedQueues implements QueueOperations {
         return setting.read(settings.getOrDefault(setting, setting.defaultText().orElseThrow()));
     }
 
-    private final class Worker implements BrokerQueueWorkerSession {
+    private final class Worker implements WorkerSession {
         private final int number;
         private CompletableFuture<List<QueueAcquireResult>> waiting = new CompletableFuture<>();
 

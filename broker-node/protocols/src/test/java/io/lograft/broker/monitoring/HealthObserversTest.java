@@ -2,8 +2,8 @@ package io.lograft.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.mirror.MirrorPartitionReport;
@@ -34,9 +34,9 @@ class HealthObserversTest {
         LimitRejectionCounter counter = new LimitRejectionCounter();
         LimitRefusalObserver limits = new LimitRefusalObserver(List.of(counter), () -> nowMs);
         for (int seconds = 0; seconds <= 15; seconds += 5) {
-            counter.refuse(BrokerOverloadLimit.CONNECTIONS, "full");
-            counter.refuse(BrokerOverloadLimit.CONNECTIONS_OF_ADDRESS, "one address has too many");
-            counter.refuse(BrokerOverloadLimit.OPEN_CALLS, "one user has too many");
+            counter.refuse(OverloadLimitName.CONNECTIONS, "full");
+            counter.refuse(OverloadLimitName.CONNECTIONS_OF_ADDRESS, "one address has too many");
+            counter.refuse(OverloadLimitName.OPEN_CALLS, "one user has too many");
             assertThat(pass(limits)).containsExactly("LIMIT_REFUSING max.connections " + seconds);
         }
         pass(limits);

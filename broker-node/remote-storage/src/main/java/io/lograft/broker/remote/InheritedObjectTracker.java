@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * Decides when a restored partition looks for the first object that its former cluster has not deleted. That cluster
  * may still run, as in a rehearsal. The partition then starts at that object, so that no reader waits for the deleted
- * ones. Only a reader's failure causes a search. Owned by: its {@link RemoteLogStateMachine}.
+ * ones. Only a reader's failure causes a search. Owned by: its {@link RemoteLogCore}.
  *
  * <p>The start rises only as far as the former cluster's own manifest shows the objects as deleted, because a missing
  * one may come back. It does not rise while deletions are paused.

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Decides when a missing or damaged page leads to a rebuild of the partition's manifest. Owned by: its
- * {@link RemoteLogStateMachine}.
+ * {@link RemoteLogCore}.
  *
  * <p>A reader on the leader, a sweep or retention reports the page. Until it is rebuilt, sweeps keep all keys within
  * its offsets, and uploads pause only during a rebuild.

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Decides when to search a partition's oldest remote object for overdue records, and when to trim them off. That is
- * needed if the object spans much time, as after the upload of a backlog. Owned by: its {@link RemoteLogStateMachine}.
+ * needed if the object spans much time, as after the upload of a backlog. Owned by: its {@link RemoteLogCore}.
  */
 final class OverdueObjectTracker {
     private static final long RETRY_MS = 300_000;

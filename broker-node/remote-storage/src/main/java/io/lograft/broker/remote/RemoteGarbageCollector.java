@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Deletes the keys of a partition that its leader knows to be garbage: those that a commit has dropped, and those of a
  * change that was given up. It tracks a limited number of keys. For the rest, and for the objects within a dropped
- * page, it requests a sweep of their range. Owned by: its {@link RemoteLogStateMachine}.
+ * page, it requests a sweep of their range. Owned by: its {@link RemoteLogCore}.
  */
 final class RemoteGarbageCollector {
     static final int KEYS_MAX = 512;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An object store or metadata operation that {@link RemoteLogStateMachine}, the state machine of a partition's remote
+ * An object store or metadata operation that {@link RemoteLogCore}, the state machine of a partition's remote
  * storage, asks its caller to perform. Its result goes back to the state machine as one event. One
  * {@link SweepRequest} and one other operation may be in flight at a time.
  */

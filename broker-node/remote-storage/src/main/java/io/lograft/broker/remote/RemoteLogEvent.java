@@ -8,7 +8,7 @@ import io.lograft.model.EpochStart;
 import java.util.List;
 
 /**
- * An input to the tiered storage state machine {@link RemoteLogStateMachine}. Every event except {@link Tick} reports
+ * An input to the tiered storage state machine {@link RemoteLogCore}. Every event except {@link Tick} reports
  * the result of an operation that the state machine has requested.
  */
 public sealed interface RemoteLogEvent {

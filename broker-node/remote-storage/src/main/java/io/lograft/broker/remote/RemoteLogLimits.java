@@ -1,7 +1,7 @@
 package io.lograft.broker.remote;
 
 /**
- * The size and time limits with which a {@link RemoteLogStateMachine} uploads and deletes a partition's objects in
+ * The size and time limits with which a {@link RemoteLogCore} uploads and deletes a partition's objects in
  * remote storage.
  *
  * @param objectBytes the target object size: an upload begins once this many bytes wait, and ends with the batch that

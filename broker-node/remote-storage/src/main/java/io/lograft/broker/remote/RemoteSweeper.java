@@ -18,7 +18,7 @@ import java.util.Optional;
  * can be deleted, unless a successor wrote it. A pointer that is set from outside and a rebuilt manifest break this
  * rule, and {@link #cancel} the step.
  *
- * <p>Owned by: its {@link RemoteLogStateMachine}.
+ * <p>Owned by: its {@link RemoteLogCore}.
  */
 final class RemoteSweeper {
     private static final long BACKOFF_MS_MAX = 600_000;

@@ -4,7 +4,7 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.Optional;
 
 /**
- * The phase of a partition's upload to remote storage, in {@link RemoteLogStateMachine}. An upload builds objects from
+ * The phase of a partition's upload to remote storage, in {@link RemoteLogCore}. An upload builds objects from
  * the records, stores a new manifest that lists the objects, and commits a pointer: the record in the cluster metadata
  * that names the current manifest.
  *

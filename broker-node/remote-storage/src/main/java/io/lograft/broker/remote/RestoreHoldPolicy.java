@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
  * Decides how a partition's deleted records stay in remote storage for a restore point. Records are uploaded before the
  * start passes them. They are then held until a point is saved that began after their deletion. Both waits together take
  * {@code remote.restore.hold.ms}, counted from the deletion that began to wait. {@code retention.bytes} stops waiting
- * much sooner if the store fails. Owned by: its {@link RemoteLogStateMachine}.
+ * much sooner if the store fails. Owned by: its {@link RemoteLogCore}.
  *
  * <p>Trimming an object waits until its records are released. So does a new upload of a whole compacted log, unless the
  * backup lacks a tombstone or the cleanup policy has changed. That case, a rebuilt manifest, and a start that passes

@@ -1,5 +1,5 @@
 /**
- * Decides what a partition's leader does in remote storage: {@link io.lograft.broker.remote.RemoteLogStateMachine}
+ * Decides what a partition's leader does in remote storage: {@link io.lograft.broker.remote.RemoteLogCore}
  * takes events and returns effects, which {@code remote.runtime} carries out. {@code docs/internals/tiering.md}
  * explains the protocol.
  *

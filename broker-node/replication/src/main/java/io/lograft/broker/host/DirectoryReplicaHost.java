@@ -66,7 +66,7 @@ public final class DirectoryReplicaHost {
      *
      * @param loops partitions are spread over them
      */
-    public record Setup(EventLoopGroup loops, ThreadSource threads, Settings settings, CoreFactory cores) {}
+    public record Setup(EventLoopGroup loops, ThreadSource threads, Settings settings, PartsFactory parts) {}
 
     /**
      * The settings of replicas.
@@ -81,11 +81,11 @@ public final class DirectoryReplicaHost {
 
     /** Joins a pure replica to its log; the simulator puts its {@link StateMachineInterceptor} between them. */
     @FunctionalInterface
-    public interface CoreFactory {
-        CoreFactory PLAIN = (log, replica) ->
-                new ReplicaRuntime.Core(replica.apply(new ReplicaLogAdapter(log)), log, StateMachineInterceptor.none());
+    public interface PartsFactory {
+        PartsFactory PLAIN = (log, replica) -> new ReplicaRuntime.Parts(
+                replica.apply(new ReplicaLogAdapter(log)), log, StateMachineInterceptor.none());
 
-        ReplicaRuntime.Core of(PartitionLog log, Function<ReadOnlyReplicaLog, PartitionReplica> replica);
+        ReplicaRuntime.Parts of(PartitionLog log, Function<ReadOnlyReplicaLog, PartitionReplica> replica);
     }
 
     /** The directory has failed or is stopping, and is not written to any more. */
@@ -300,7 +300,7 @@ public final class DirectoryReplicaHost {
             long firstNumber = registry.firstFollowNumber(spec.id());
             ReplicaRuntime runtime = new ReplicaRuntime(
                     spec,
-                    setup.cores()
+                    setup.parts()
                             .of(
                                     log,
                                     port -> new PartitionReplica(

@@ -33,7 +33,7 @@ public final class BareHost {
             }
         };
         return new DirectoryReplicaHost.Setup(
-                loops, threads, HostFixture.SETTINGS, DirectoryReplicaHost.CoreFactory.PLAIN);
+                loops, threads, HostFixture.SETTINGS, DirectoryReplicaHost.PartsFactory.PLAIN);
     }
 
     /** Opens the replica unless it runs. */

@@ -196,7 +196,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                 threads.loops("partition", 1, world.clock()),
                 threads,
                 settings(() -> allowsJournal, () -> isClockSound),
-                DirectoryReplicaHost.CoreFactory.PLAIN);
+                DirectoryReplicaHost.PartsFactory.PLAIN);
         for (LockedLogDirectory storage : storages.opened()) {
 
             ReplicaDependencies dependencies = new ReplicaDependencies(

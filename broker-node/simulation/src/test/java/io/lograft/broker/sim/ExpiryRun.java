@@ -279,7 +279,7 @@ final class ExpiryRun implements SimTenant {
                 StateMachineInterceptor.none(),
                 name -> StateMachineInterceptor.none(),
                 directory -> (log, replica) ->
-                        new ReplicaRuntime.Core(replica.apply(new ReplicaLogAdapter(log)), log, mistake.apply(log)));
+                        new ReplicaRuntime.Parts(replica.apply(new ReplicaLogAdapter(log)), log, mistake.apply(log)));
     }
 
     @Override

@@ -115,7 +115,7 @@ final class ProcessWatch implements LocalReplicaRegistry.Watcher {
         return content;
     }
 
-    private ReplicaRuntime.Core opened(
+    private ReplicaRuntime.Parts opened(
             DirectoryId directory, PartitionLog log, Function<ReadOnlyReplicaLog, PartitionReplica> replica) {
         PartitionId id = new PartitionId(log.topicId(), log.name().partition());
         SimLog content = new SimLog(log.flushMode());
@@ -126,7 +126,7 @@ final class ProcessWatch implements LocalReplicaRegistry.Watcher {
         ReplicaWatch watch =
                 new ReplicaWatch(cluster, process, new SimReplicaLog(log, content, cluster.compactions()), replica);
         latest.put(id, watch);
-        return new ReplicaRuntime.Core(watch.core(), log, watch);
+        return new ReplicaRuntime.Parts(watch.core(), log, watch);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.Map;
 /** The requests that an SDK consumer sends to its coordinator in the classic group protocol. */
 public sealed interface ClassicGroupRequest {
 
-    /** JoinGroup. The response, which may be delayed, is {@link ClientGroupMemberEvent.Joined}. */
+    /** JoinGroup. The response, which may be delayed, is {@link GroupMemberEvent.Joined}. */
     record Join(String memberId, MemberSubscription subscription, List<String> assignors)
             implements ClassicGroupRequest {
         public Join {
@@ -18,7 +18,7 @@ public sealed interface ClassicGroupRequest {
 
     /**
      * SyncGroup, in which the leader sends all assignments. The response, which may be delayed, is
-     * {@link ClientGroupMemberEvent.Synced}.
+     * {@link GroupMemberEvent.Synced}.
      */
     record Sync(int generation, String memberId, Map<String, List<TopicPartition>> assignments)
             implements ClassicGroupRequest {
@@ -27,12 +27,12 @@ public sealed interface ClassicGroupRequest {
         }
     }
 
-    /** Heartbeat. The response is {@link ClientGroupMemberEvent.Accepted}. */
+    /** Heartbeat. The response is {@link GroupMemberEvent.Accepted}. */
     record Heartbeat(int generation, String memberId) implements ClassicGroupRequest {}
 
-    /** LeaveGroup. The response is {@link ClientGroupMemberEvent.Accepted}. */
+    /** LeaveGroup. The response is {@link GroupMemberEvent.Accepted}. */
     record Leave(String memberId) implements ClassicGroupRequest {}
 
-    /** Queries the partitions assigned in this generation. The response is {@link ClientGroupMemberEvent.Described}. */
+    /** Queries the partitions assigned in this generation. The response is {@link GroupMemberEvent.Described}. */
     record Describe() implements ClassicGroupRequest {}
 }

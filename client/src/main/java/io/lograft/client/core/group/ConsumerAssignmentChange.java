@@ -10,10 +10,10 @@ import java.util.Set;
 public sealed interface ConsumerAssignmentChange {
 
     /** Start reading these partitions. */
-    record Assigned(Map<TopicPartition, ClientPendingAssignmentTracker.Start> partitions)
+    record Assigned(Map<TopicPartition, PendingAssignmentTracker.Start> partitions)
             implements ConsumerAssignmentChange {}
 
-    /** Stop reading these partitions, commit, and confirm with {@link ClientGroupMemberCore#acknowledgeRevocation}. */
+    /** Stop reading these partitions, commit, and confirm with {@link GroupMemberDriver#acknowledgeRevocation}. */
     record Revoked(long incarnation, Set<PartitionId> partitions) implements ConsumerAssignmentChange {}
 
     /** Stop reading these partitions. Other members may already own them. */

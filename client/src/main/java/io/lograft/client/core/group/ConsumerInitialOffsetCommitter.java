@@ -17,17 +17,17 @@ import java.util.function.Consumer;
 final class ConsumerInitialOffsetCommitter {
     private static final long COMMIT_MS = 15_000;
 
-    private final ClientGroupMemberPort port;
+    private final GroupMemberPort port;
     private final OffsetCommitSender commits;
     private final InitialOffsetCommitCore core = new InitialOffsetCommitCore();
     private final Map<Long, Runnable> waiting = new HashMap<>();
-    private final ClientGroupMemberTimer timer;
+    private final GroupMemberTimer timer;
     private long lastNumber;
     private boolean isClosed;
 
-    ConsumerInitialOffsetCommitter(ClientGroupMemberPort port, OffsetCommitSender commits) {
+    ConsumerInitialOffsetCommitter(GroupMemberPort port, OffsetCommitSender commits) {
         this.port = port;
-        this.timer = new ClientGroupMemberTimer(port, () -> step(effects -> core.tick(port.nowMs(), effects)));
+        this.timer = new GroupMemberTimer(port, () -> step(effects -> core.tick(port.nowMs(), effects)));
         this.commits = commits;
     }
 

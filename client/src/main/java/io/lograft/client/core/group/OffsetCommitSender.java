@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends one consumer's offset commits to the group coordinator, as the consumer's {@link ClientOffsetCommitQueue}
+ * Sends one consumer's offset commits to the group coordinator, as the consumer's {@link OffsetCommitQueue}
  * directs. Owned by: client loop.
  */
 final class OffsetCommitSender {
@@ -20,26 +20,24 @@ final class OffsetCommitSender {
     private static final Failure REASSIGNED = new Failure(
             ErrorCode.ILLEGAL_GENERATION, "a partition was revoked and reassigned before its commit completed");
 
-    private final ClientGroupMemberPort port;
-    private final Supplier<ClientGroupMemberPort.Committer> committer;
-    private final ClientOffsetCommitQueue queue;
+    private final GroupMemberPort port;
+    private final Supplier<GroupMemberPort.Committer> committer;
+    private final OffsetCommitQueue queue;
     private final Map<Long, Consumer<Failure>> open = new HashMap<>();
     private long lastId;
     private boolean isClosed;
 
     /** Creates the sender. {@code committer} is called each time a request is sent. */
     OffsetCommitSender(
-            ClientGroupMemberPort port,
-            ClientGroupMemberSettings settings,
-            Supplier<ClientGroupMemberPort.Committer> committer) {
+            GroupMemberPort port, GroupMemberSettings settings, Supplier<GroupMemberPort.Committer> committer) {
         this.port = port;
-        this.queue = new ClientOffsetCommitQueue(!settings.isClassic());
+        this.queue = new OffsetCommitQueue(!settings.isClassic());
         this.committer = committer;
     }
 
     /** Queues a commit. {@code done} gets null once the offsets are durable. */
     void add(Map<PartitionId, OffsetCommitEntry> points, long deadlineMs, Consumer<Failure> done) {
-        List<ClientOffsetCommitQueue.Effect> effects = new ArrayList<>();
+        List<OffsetCommitQueue.Effect> effects = new ArrayList<>();
         open.put(++lastId, done);
         queue.add(lastId, points, port.nowMs(), deadlineMs, effects);
         execute(effects);
@@ -47,14 +45,14 @@ final class OffsetCommitSender {
 
     /** Fails the pending commits. */
     void failAll(Failure failure) {
-        List<ClientOffsetCommitQueue.Effect> effects = new ArrayList<>();
+        List<OffsetCommitQueue.Effect> effects = new ArrayList<>();
         queue.failAll(failure, effects);
         execute(effects);
     }
 
     /** Drops the pending commits of newly assigned partitions, because they belong to an earlier assignment. */
     void withdraw(Set<PartitionId> partitions) {
-        List<ClientOffsetCommitQueue.Effect> effects = new ArrayList<>();
+        List<OffsetCommitQueue.Effect> effects = new ArrayList<>();
         queue.withdraw(partitions, REASSIGNED, effects);
         execute(effects);
     }
@@ -64,11 +62,11 @@ final class OffsetCommitSender {
         failAll(why);
     }
 
-    private void execute(List<ClientOffsetCommitQueue.Effect> effects) {
-        for (ClientOffsetCommitQueue.Effect effect : effects) {
-            if (effect instanceof ClientOffsetCommitQueue.Effect.Done done) {
+    private void execute(List<OffsetCommitQueue.Effect> effects) {
+        for (OffsetCommitQueue.Effect effect : effects) {
+            if (effect instanceof OffsetCommitQueue.Effect.Done done) {
                 open.remove(done.id()).accept(done.failure());
-            } else if (effect instanceof ClientOffsetCommitQueue.Effect.Send send) {
+            } else if (effect instanceof OffsetCommitQueue.Effect.Send send) {
                 send(send.points());
             }
         }
@@ -79,7 +77,7 @@ final class OffsetCommitSender {
     }
 
     private void tick() {
-        List<ClientOffsetCommitQueue.Effect> effects = new ArrayList<>();
+        List<OffsetCommitQueue.Effect> effects = new ArrayList<>();
         long dueMs = queue.dueMs();
         queue.tick(port.nowMs(), effects);
         if (!effects.isEmpty() || dueMs > port.nowMs()) {
@@ -89,7 +87,7 @@ final class OffsetCommitSender {
 
     private void send(Map<PartitionId, OffsetCommitEntry> points) {
         port.commit(committer.get(), points, ATTEMPT_MS_MAX, (refusals, failure) -> {
-            List<ClientOffsetCommitQueue.Effect> effects = new ArrayList<>();
+            List<OffsetCommitQueue.Effect> effects = new ArrayList<>();
             if (failure != null) {
                 queue.onFailure(failure, port.nowMs(), effects);
             } else {

@@ -3,7 +3,7 @@ package io.lograft.client.core.group;
 /** Tracks a consumer's maximum poll interval, after which it leaves its group. Not thread-safe. */
 final class PollDeadline {
     private final long intervalMs;
-    private long idleSinceMs = ClientGroupMemberEvent.Tick.POLLING;
+    private long idleSinceMs = GroupMemberEvent.Tick.POLLING;
 
     PollDeadline(long intervalMs) {
         this.intervalMs = intervalMs;
@@ -11,19 +11,19 @@ final class PollDeadline {
 
     /** The member joins: earlier idle time does not count. */
     void reset() {
-        idleSinceMs = ClientGroupMemberEvent.Tick.POLLING;
+        idleSinceMs = GroupMemberEvent.Tick.POLLING;
     }
 
-    void note(ClientGroupMemberEvent.Tick tick) {
+    void note(GroupMemberEvent.Tick tick) {
         idleSinceMs = tick.idleSinceMs();
     }
 
     boolean isOver(long nowMs) {
-        return idleSinceMs != ClientGroupMemberEvent.Tick.POLLING && nowMs - idleSinceMs >= intervalMs;
+        return idleSinceMs != GroupMemberEvent.Tick.POLLING && nowMs - idleSinceMs >= intervalMs;
     }
 
     /** Returns when the interval expires unless the application polls. */
     long endMs(long nowMs) {
-        return (idleSinceMs == ClientGroupMemberEvent.Tick.POLLING ? nowMs : idleSinceMs) + intervalMs;
+        return (idleSinceMs == GroupMemberEvent.Tick.POLLING ? nowMs : idleSinceMs) + intervalMs;
     }
 }

@@ -34,13 +34,13 @@ final class QueueSettlementOutbox<R extends QueueWorkerLease> {
         long notBeforeMs = Long.MIN_VALUE;
     }
 
-    private final ClientQueueLeaseTracker<R> held;
+    private final LeaseTracker<R> held;
     private final Map<PartitionId, Waiting<R>> waiting = new HashMap<>();
     private final Map<Long, Sent<R>> sent = new HashMap<>();
     private long lastNumber;
     private long lastSequence;
 
-    QueueSettlementOutbox(ClientQueueLeaseTracker<R> held) {
+    QueueSettlementOutbox(LeaseTracker<R> held) {
         this.held = held;
     }
 

@@ -40,7 +40,7 @@ public final class QueueWorkerCore<R extends QueueWorkerLease> {
     private static final long SWEEP_MS = 25;
     private static final long PREFETCH_BYTES_MAX = 16 << 20;
 
-    private final ClientQueueLeaseTracker<R> held = new ClientQueueLeaseTracker<>();
+    private final LeaseTracker<R> held = new LeaseTracker<>();
     private final QueueSettlementOutbox<R> outbox = new QueueSettlementOutbox<>(held);
     private final QueueCreditAllocator credit = new QueueCreditAllocator();
     private final PoisonRecordIsolator isolator = new PoisonRecordIsolator();

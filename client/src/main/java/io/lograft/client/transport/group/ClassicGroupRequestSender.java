@@ -5,9 +5,9 @@ import io.grpc.MethodDescriptor;
 import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.group.ClassicGroupRequest;
-import io.lograft.client.core.group.ClientGroupMemberEffect;
-import io.lograft.client.core.group.ClientGroupMemberEvent;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
+import io.lograft.client.core.group.GroupMemberEffect;
+import io.lograft.client.core.group.GroupMemberEvent;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -41,10 +41,10 @@ final class ClassicGroupRequestSender {
     /** Sends a request, and passes the resulting event to {@code done}. */
     static void call(
             CoordinatorClient coordinator,
-            ClientGroupMemberSettings settings,
-            ClientGroupMemberEffect.Call effect,
+            GroupMemberSettings settings,
+            GroupMemberEffect.Call effect,
             long timeoutMs,
-            Consumer<ClientGroupMemberEvent> done) {
+            Consumer<GroupMemberEvent> done) {
         long number = effect.number();
         Caller caller = new Caller(coordinator, number, timeoutMs, done);
         if (effect.call() instanceof ClassicGroupRequest.Join join) {
@@ -65,9 +65,7 @@ final class ClassicGroupRequestSender {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getHeartbeatMethod(),
-                    request,
-                    response -> new ClientGroupMemberEvent.Accepted(number));
+                    GroupServiceGrpc.getHeartbeatMethod(), request, response -> new GroupMemberEvent.Accepted(number));
         } else if (effect.call() instanceof ClassicGroupRequest.Describe) {
             DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
                     .addGroupIds(settings.groupId())
@@ -80,29 +78,25 @@ final class ClassicGroupRequestSender {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getLeaveGroupMethod(),
-                    request,
-                    response -> new ClientGroupMemberEvent.Accepted(number));
+                    GroupServiceGrpc.getLeaveGroupMethod(), request, response -> new GroupMemberEvent.Accepted(number));
         }
     }
 
     /** Sends a request whose resulting event carries this number. */
-    private record Caller(
-            CoordinatorClient coordinator, long number, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
+    private record Caller(CoordinatorClient coordinator, long number, long timeoutMs, Consumer<GroupMemberEvent> done) {
 
-        private <Q, R> void call(
-                MethodDescriptor<Q, R> method, Q request, Function<R, ClientGroupMemberEvent> answered) {
+        private <Q, R> void call(MethodDescriptor<Q, R> method, Q request, Function<R, GroupMemberEvent> answered) {
             coordinator.call(method, request, timeoutMs, reply -> {
                 if (reply.failure() != null) {
-                    done.accept(new ClientGroupMemberEvent.Refused(number, reply.failure()));
+                    done.accept(new GroupMemberEvent.Refused(number, reply.failure()));
                     return;
                 }
-                ClientGroupMemberEvent event;
+                GroupMemberEvent event;
                 try {
                     event = answered.apply(reply.response());
                 } catch (IllegalArgumentException e) {
                     // Another member sent invalid bytes, which the coordinator does not validate.
-                    event = new ClientGroupMemberEvent.Refused(
+                    event = new GroupMemberEvent.Refused(
                             number, new Failure(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, e.getMessage()));
                 }
                 done.accept(event);
@@ -110,7 +104,7 @@ final class ClassicGroupRequestSender {
         }
     }
 
-    private static JoinGroupRequest request(ClientGroupMemberSettings settings, ClassicGroupRequest.Join join) {
+    private static JoinGroupRequest request(GroupMemberSettings settings, ClassicGroupRequest.Join join) {
         JoinGroupRequest.Builder request = JoinGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setSessionTimeoutMs(settings.classicSessionMs())
@@ -126,7 +120,7 @@ final class ClassicGroupRequestSender {
         return request.build();
     }
 
-    private static ClientGroupMemberEvent.Joined joined(long number, JoinGroupResponse response) {
+    private static GroupMemberEvent.Joined joined(long number, JoinGroupResponse response) {
         Map<String, MemberSubscription> members = new HashMap<>();
         response.getMembersList().forEach(member -> {
             MemberSubscription subscription =
@@ -137,7 +131,7 @@ final class ClassicGroupRequestSender {
                             ? subscription
                             : subscription.withInstanceId(member.getGroupInstanceId()));
         });
-        return new ClientGroupMemberEvent.Joined(
+        return new GroupMemberEvent.Joined(
                 number,
                 response.getGenerationId(),
                 response.getProtocolName(),
@@ -147,7 +141,7 @@ final class ClassicGroupRequestSender {
                 response.getSkipAssignment());
     }
 
-    private static SyncGroupRequest request(ClientGroupMemberSettings settings, ClassicGroupRequest.Sync sync) {
+    private static SyncGroupRequest request(GroupMemberSettings settings, ClassicGroupRequest.Sync sync) {
         SyncGroupRequest.Builder request = SyncGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setGenerationId(sync.generation())
@@ -160,20 +154,20 @@ final class ClassicGroupRequestSender {
         return request.build();
     }
 
-    private static ClientGroupMemberEvent.Synced synced(long number, SyncGroupResponse response) {
-        return new ClientGroupMemberEvent.Synced(
+    private static GroupMemberEvent.Synced synced(long number, SyncGroupResponse response) {
+        return new GroupMemberEvent.Synced(
                 number, ConsumerProtocol.assignment(response.getAssignment().toByteArray()));
     }
 
-    private static ClientGroupMemberEvent described(long number, DescribeGroupsResponse response) {
+    private static GroupMemberEvent described(long number, DescribeGroupsResponse response) {
         GroupDescription group = response.getGroups(0);
         if (group.hasFailure()) {
-            return new ClientGroupMemberEvent.Refused(number, ErrorCodes.read(group.getFailure()));
+            return new GroupMemberEvent.Refused(number, ErrorCodes.read(group.getFailure()));
         }
         List<TopicPartition> partitions = new ArrayList<>();
         group.getMembersList()
                 .forEach(member -> partitions.addAll(
                         ConsumerProtocol.assignment(member.getAssignment().toByteArray())));
-        return new ClientGroupMemberEvent.Described(number, partitions);
+        return new GroupMemberEvent.Described(number, partitions);
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.client.transport.group;
 
-import io.lograft.client.core.group.ClientGroupMemberPort;
+import io.lograft.client.core.group.GroupMemberPort;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.client.transport.ClientRpcSender;
@@ -80,7 +80,7 @@ public final class TransactionCalls {
     public Failure commitOffsets(
             ProducerIdentity identity,
             String group,
-            ClientGroupMemberPort.Committer committer,
+            GroupMemberPort.Committer committer,
             Map<PartitionId, OffsetCommitEntry> points) {
         if (!group.equals(groupId)) {
             groupId = group;
@@ -88,7 +88,7 @@ public final class TransactionCalls {
         }
         CommitInTransactionRequest request = CommitInTransactionRequest.newBuilder()
                 .setHandle(handle(identity))
-                .setCommit(ClientGroupMemberProtoCodec.commit(group, committer, points))
+                .setCommit(GroupMemberProtoCodec.commit(group, committer, points))
                 .build();
         ClientRpcSender.Reply<CommitInTransactionResponse> outcome = groupCoordinator
                 .callWithRetries(TransactionServiceGrpc.getCommitInTransactionMethod(), request, timeoutMs)

@@ -1,10 +1,10 @@
 package io.lograft.broker.app.listeners;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.ConnectionLimitTracker.Counts;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.metrics.Metric;
@@ -53,7 +53,7 @@ public final class ResourceLimitMetrics {
             metrics.register(Metric.MEMORY_LIMIT, use.label(), () -> heap.plan().bytes(use));
         }
         metrics.register(Metric.HEAP_BUDGET_LIMIT, heap::sharedBytes);
-        for (BrokerOverloadLimit limit : BrokerOverloadLimit.values()) {
+        for (OverloadLimitName limit : OverloadLimitName.values()) {
             metrics.register(
                     Metric.LIMIT_REFUSALS,
                     limit.label(),

@@ -111,11 +111,11 @@ public final class BrokerReplicationStack {
     public record Interceptors(
             StateMachineInterceptor<BrokerSessionEvent, BrokerSessionEffect> session,
             Function<TopicPartition, StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect>> lifecycles,
-            Function<DirectoryId, DirectoryReplicaHost.CoreFactory> replicas) {
+            Function<DirectoryId, DirectoryReplicaHost.PartsFactory> replicas) {
         public static final Interceptors NONE = new Interceptors(
                 StateMachineInterceptor.none(),
                 name -> StateMachineInterceptor.none(),
-                directory -> DirectoryReplicaHost.CoreFactory.PLAIN);
+                directory -> DirectoryReplicaHost.PartsFactory.PLAIN);
     }
 
     private final Settings settings;

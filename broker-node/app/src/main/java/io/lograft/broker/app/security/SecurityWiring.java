@@ -19,7 +19,7 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.SecurityConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
-import io.lograft.broker.app.process.OpenFileLimit;
+import io.lograft.broker.app.process.FileDescriptorBudget;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.HeapBudget;
@@ -95,7 +95,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final Optional<BrokerTls> tls;
     private final GrpcTransport transport;
     private final HttpAuthenticator authenticator;
-    private final BrokerSecurityStatusPoller statusPoller;
+    private final SecurityStatusPoller statusPoller;
     private final Set<String> meteredUsers = new HashSet<>();
     private final PlaintextBrokerAllowList plaintextPeers = new PlaintextBrokerAllowList(Clock.SYSTEM);
 
@@ -141,13 +141,13 @@ public final class SecurityWiring implements AutoCloseable {
                 : Optional.empty();
         ConnectionAdmission admission = new ConnectionAdmission(
                 connections,
-                OpenFileLimit.connectionLimits(
+                FileDescriptorBudget.connectionLimits(
                         config.storage().openFilesMax(), connections.clientsMax(), networkThreads),
                 BrokerResourcePools.of(config.heap()),
                 authorizer.isEnforcing() ? Optional.of(ConnectionAdmission.AUTHENTICATION_TIMEOUT) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
         authenticator = new HttpAuthenticator(config.brokerId(), credentialAuth, certificates);
-        statusPoller = new BrokerSecurityStatusPoller(config, image, transport);
+        statusPoller = new SecurityStatusPoller(config, image, transport);
     }
 
     private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)

@@ -11,7 +11,7 @@ import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
@@ -94,9 +94,9 @@ final class QueueBench {
 
     /** Settles all records that are ready, and returns their offsets. */
     List<Long> work(PartitionId partition, QueueSettlement.Kind kind) {
-        BrokerQueueWorkerSession worker = cluster.leaderOf(partition)
+        WorkerSession worker = cluster.leaderOf(partition)
                 .queues()
-                .open(QUEUE, "one", QueueWorkerKind.NATIVE, BrokerQueueWorkerSession.Listener.NONE);
+                .open(QUEUE, "one", QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
         List<Long> offsets = new ArrayList<>();
         for (QueueAcquireResult got : cluster.await(
                 worker.acquire(new QueueAcquireRequest(List.of(partition), 1_000, 1 << 20, true, 3_000)))) {

@@ -14,7 +14,7 @@ import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
@@ -111,21 +111,21 @@ final class QueueCoordinationTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private BrokerQueueWorkerSession worker(String member) {
+    private WorkerSession worker(String member) {
         return cluster.leaderOf(partition)
                 .queues()
-                .open(QUEUE, member, QueueWorkerKind.NATIVE, BrokerQueueWorkerSession.Listener.NONE);
+                .open(QUEUE, member, QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
     }
 
-    private CompletableFuture<List<QueueAcquireResult>> fetch(BrokerQueueWorkerSession worker) {
+    private CompletableFuture<List<QueueAcquireResult>> fetch(WorkerSession worker) {
         return worker.acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 20_000));
     }
 
-    private QueueLeasedRange take(BrokerQueueWorkerSession worker) {
+    private QueueLeasedRange take(WorkerSession worker) {
         return cluster.await(fetch(worker)).getFirst().ranges().getFirst();
     }
 
-    private ErrorCode settle(BrokerQueueWorkerSession worker, long offset, QueueSettlement.Kind kind) {
+    private ErrorCode settle(WorkerSession worker, long offset, QueueSettlement.Kind kind) {
         return cluster.await(
                         worker.settle(partition, List.of(new QueueSettlement(offset, offset, kind, -1, "it failed"))))
                 .error();
@@ -180,7 +180,7 @@ final class QueueCoordinationTest {
     void confirmedSettlementsSurviveARestartOfLeaderAndStore() {
         produce("a");
         produce("b");
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         assertThat(settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT))
                 .isEqualTo(ErrorCode.NONE);
         assertThat(settle(worker, take(worker).first(), QueueSettlement.Kind.RETRY))
@@ -196,7 +196,7 @@ final class QueueCoordinationTest {
         set("share.order", "key");
         set("share.record.lock.duration.ms", "300");
         set("share.delivery.count.limit", "10");
-        List<BrokerQueueWorkerSession> workers =
+        List<WorkerSession> workers =
                 IntStream.range(0, 200).mapToObj(number -> worker("w" + number)).toList();
         List<CompletableFuture<List<QueueAcquireResult>>> calls =
                 workers.stream().map(this::fetch).toList();
@@ -237,7 +237,7 @@ final class QueueCoordinationTest {
 
     @Test
     void aWorkerThatWasToldOfARecordGetsItWhileOthersWaitForWork() {
-        BrokerQueueWorkerSession told = worker("told");
+        WorkerSession told = worker("told");
         CompletableFuture<List<PartitionId>> notice = told.awaitWork(List.of(partition), 20_000);
         List<CompletableFuture<List<PartitionId>>> others = IntStream.range(0, 7)
                 .mapToObj(number -> worker("idle" + number).awaitWork(List.of(partition), 20_000))
@@ -280,7 +280,7 @@ final class QueueCoordinationTest {
     @Test
     void aClosedSessionLeasesNothingAndReturnsWhatItHeld() {
         produce("a");
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         take(worker);
         CompletableFuture<List<QueueAcquireResult>> waiting = fetch(worker);
 
@@ -339,7 +339,7 @@ final class QueueCoordinationTest {
     @Test
     void anAcceptanceIsNotConfirmedWhileTheStoreIsSilent() {
         produce("a");
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         take(worker);
         cluster.silent.add(storeBroker);
 
@@ -410,7 +410,7 @@ final class QueueCoordinationTest {
     @Test
     void aResetGoesBackAndADeletionLeavesNothing() {
         produce("a");
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT);
 
         run(partition, new QueuePartitionAdminOperation.Reset(0));
@@ -427,7 +427,7 @@ final class QueueCoordinationTest {
     void aDeadLetterWaitsForItsTopicAndArrivesOnceWithItsRecord() throws IOException {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         produce(partition, "a", 3, new RecordHeader("trace", bytes("t")));
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         assertThat(status().blockedReason()).contains("'dlq.billing' does not exist");
 
@@ -468,7 +468,7 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
         produce(partition, "a", (1 << 20) - 100);
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
 
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
@@ -485,7 +485,7 @@ final class QueueCoordinationTest {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         builder.append(cluster.wallMs(), bytes("a"), noise);
         produce(partition, builder, Compression.NONE);
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
 
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
@@ -512,7 +512,7 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
         List.of("a", "a", "b").forEach(this::produce);
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         take(worker);
         for (TransactionalCluster.Member member : cluster.members()) {
             member.disk().capacityBytes(1L << 30);
@@ -538,15 +538,15 @@ final class QueueCoordinationTest {
         set("share.auto.offset.reset", "latest");
         run(partition, new QueuePartitionAdminOperation.Start());
         produce("old");
-        BrokerQueueWorkerSession before = worker("one");
+        WorkerSession before = worker("one");
         settle(before, take(before).first(), QueueSettlement.Kind.RETRY);
 
         cluster.deleteTopic("orders");
         PartitionId recreated = new PartitionId(cluster.createTopic("orders", 3), partition.partition());
         produce(recreated, "new", 1);
-        BrokerQueueWorkerSession after = cluster.leaderOf(recreated)
+        WorkerSession after = cluster.leaderOf(recreated)
                 .queues()
-                .open(QUEUE, "one", QueueWorkerKind.NATIVE, BrokerQueueWorkerSession.Listener.NONE);
+                .open(QUEUE, "one", QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
 
         List<QueueAcquireResult> got =
                 cluster.await(after.acquire(new QueueAcquireRequest(List.of(recreated), 9, 1 << 20, true, 20_000)));
@@ -559,7 +559,7 @@ final class QueueCoordinationTest {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), bytes("k" + index % 3), null));
         produce(partition, builder, Compression.GZIP);
-        BrokerQueueWorkerSession worker = worker("one");
+        WorkerSession worker = worker("one");
         ByteBuffer shared = cluster.await(fetch(worker)).getFirst().batches().getFirst();
         settle(worker, 0, QueueSettlement.Kind.ACCEPT);
 

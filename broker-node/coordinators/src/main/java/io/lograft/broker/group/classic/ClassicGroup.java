@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * A group of the classic protocol, in which the group leader assigns partitions. Subscriptions and assignments are
- * opaque bytes here. {@link ClassicRebalanceStateMachine} has the state table.
+ * opaque bytes here. {@link ClassicRebalanceCore} has the state table.
  *
  * <p>A generation is persisted only once the group leader has sent its assignment. A new coordinator loads the last
  * persisted generation, and gives each member a full session timeout to make contact. A member of a later, unpersisted
@@ -32,7 +32,7 @@ import java.util.Optional;
 public final class ClassicGroup implements Group {
     private final String groupId;
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
     private final GenerationCheck generationCheck;
     private final JoinGroupHandler joinHandler;
     private final SyncGroupHandler syncHandler;
@@ -47,7 +47,7 @@ public final class ClassicGroup implements Group {
     public ClassicGroup(String groupId) {
         this.groupId = groupId;
         this.members = new ClassicMembers(groupId);
-        this.rebalance = new ClassicRebalanceStateMachine(groupId, members);
+        this.rebalance = new ClassicRebalanceCore(groupId, members);
         this.generationCheck = new GenerationCheck(groupId, members, rebalance);
         this.joinHandler = new JoinGroupHandler(members, rebalance);
         this.syncHandler = new SyncGroupHandler(members, rebalance, generationCheck);

@@ -12,11 +12,10 @@ import java.util.Optional;
  */
 final class ClassicHeartbeatHandler {
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
     private final GenerationCheck generationCheck;
 
-    ClassicHeartbeatHandler(
-            ClassicMembers members, ClassicRebalanceStateMachine rebalance, GenerationCheck generationCheck) {
+    ClassicHeartbeatHandler(ClassicMembers members, ClassicRebalanceCore rebalance, GenerationCheck generationCheck) {
         this.members = members;
         this.rebalance = rebalance;
         this.generationCheck = generationCheck;

@@ -13,9 +13,9 @@ import java.util.Optional;
 final class GenerationCheck {
     private final String groupId;
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
 
-    GenerationCheck(String groupId, ClassicMembers members, ClassicRebalanceStateMachine rebalance) {
+    GenerationCheck(String groupId, ClassicMembers members, ClassicRebalanceCore rebalance) {
         this.groupId = groupId;
         this.members = members;
         this.rebalance = rebalance;

@@ -20,9 +20,9 @@ import java.util.Optional;
  */
 final class JoinGroupHandler {
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
 
-    JoinGroupHandler(ClassicMembers members, ClassicRebalanceStateMachine rebalance) {
+    JoinGroupHandler(ClassicMembers members, ClassicRebalanceCore rebalance) {
         this.members = members;
         this.rebalance = rebalance;
     }

@@ -14,9 +14,9 @@ import java.util.Optional;
  */
 final class LeaveGroupHandler {
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
 
-    LeaveGroupHandler(ClassicMembers members, ClassicRebalanceStateMachine rebalance) {
+    LeaveGroupHandler(ClassicMembers members, ClassicRebalanceCore rebalance) {
         this.members = members;
         this.rebalance = rebalance;
     }

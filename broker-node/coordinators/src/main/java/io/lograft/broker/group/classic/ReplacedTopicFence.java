@@ -29,12 +29,12 @@ final class ReplacedTopicFence {
     private static final long HASH_FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
 
     /** The topics as they were when the group last looked; null before its first request. */
     private GroupCoordinatorTopicView known;
 
-    ReplacedTopicFence(ClassicMembers members, ClassicRebalanceStateMachine rebalance) {
+    ReplacedTopicFence(ClassicMembers members, ClassicRebalanceCore rebalance) {
         this.members = members;
         this.rebalance = rebalance;
     }
@@ -88,7 +88,7 @@ final class ReplacedTopicFence {
     /** Returns the hash of the topics that the members read with these assignments; 0 if they read none. */
     static long hash(
             ClassicMembers members,
-            ClassicRebalanceStateMachine rebalance,
+            ClassicRebalanceCore rebalance,
             Map<String, OpaqueBytes> assignments,
             GroupContext context) {
         NavigableSet<String> names = new TreeSet<>();
@@ -109,7 +109,7 @@ final class ReplacedTopicFence {
 
     /** A cooperative member also has positions in the partitions that it owned when it joined. */
     private static NavigableSet<String> topicsOf(
-            ClassicMember member, OpaqueBytes assignment, ClassicRebalanceStateMachine rebalance) {
+            ClassicMember member, OpaqueBytes assignment, ClassicRebalanceCore rebalance) {
         NavigableSet<String> names = new TreeSet<>();
         if (rebalance.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)) {
             ConsumerProtocolCodec.decodeAssignment(assignment)

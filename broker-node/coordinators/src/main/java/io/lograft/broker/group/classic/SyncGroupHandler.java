@@ -20,10 +20,10 @@ import java.util.Optional;
  */
 final class SyncGroupHandler {
     private final ClassicMembers members;
-    private final ClassicRebalanceStateMachine rebalance;
+    private final ClassicRebalanceCore rebalance;
     private final GenerationCheck generationCheck;
 
-    SyncGroupHandler(ClassicMembers members, ClassicRebalanceStateMachine rebalance, GenerationCheck generationCheck) {
+    SyncGroupHandler(ClassicMembers members, ClassicRebalanceCore rebalance, GenerationCheck generationCheck) {
         this.members = members;
         this.rebalance = rebalance;
         this.generationCheck = generationCheck;

@@ -3,7 +3,7 @@
  * the leader, the leader assigns, and every member gets its assignment when it syncs. The entry class is
  * {@link io.lograft.broker.group.classic.ClassicGroup}.
  *
- * <p>Each request has a handler. {@link io.lograft.broker.group.classic.ClassicRebalanceStateMachine} is the state
+ * <p>Each request has a handler. {@link io.lograft.broker.group.classic.ClassicRebalanceCore} is the state
  * machine, and {@link io.lograft.broker.group.classic.ClassicMembers} holds the members. Only a generation that has its
  * assignment is durable. A rebalance in progress is not, and starts over at a new coordinator.
  *

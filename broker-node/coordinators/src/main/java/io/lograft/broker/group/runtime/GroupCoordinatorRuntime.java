@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * routes requests and metadata changes to these coordinators. Thread-safe.
  */
 public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watcher {
-    private final CoordinatorRuntime<GroupCoordinatorCore, GroupRequest, GroupReply> runtime;
+    private final CoordinatorRuntime<GroupShardAdapter, GroupRequest, GroupReply> runtime;
     private final Supplier<ClusterImage> image;
     private final GroupCoordinatorSettings settings;
     private final GroupShard.GroupFactory factory;
@@ -57,8 +57,8 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
         this.factory = factory;
         this.mayRead = mayRead;
         this.runtime = new CoordinatorRuntime<>(
-                GroupCoordinatorCore.KIND,
-                (partition, inbox) -> new GroupCoordinatorCore(newShard(), inbox, this::resolve, budget),
+                GroupShardAdapter.KIND,
+                (partition, inbox) -> new GroupShardAdapter(newShard(), inbox, this::resolve, budget),
                 loops,
                 isClockSound,
                 image);
@@ -126,7 +126,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
 
     /** All groups that are coordinated here, by id. Fails as {@link CoordinatorRuntime#collect} does. */
     public CompletableFuture<List<GroupOverview>> list() {
-        return runtime.collect(GroupCoordinatorCore::list)
+        return runtime.collect(GroupShardAdapter::list)
                 .thenApply(groups -> groups.stream()
                         .sorted(Comparator.comparing(GroupOverview::groupId))
                         .toList());
@@ -134,12 +134,12 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
 
     /** The same groups as {@link #list}, by the shards that are active here. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOverview>>> listByShard() {
-        return runtime.collectByShard(GroupCoordinatorCore::list);
+        return runtime.collectByShard(GroupShardAdapter::list);
     }
 
     /** Returns the group offsets of each active shard, for backups. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsSummary>>> snapshots() {
-        return runtime.snapshots(GroupCoordinatorCore::offsetSummariesForBackup);
+        return runtime.snapshots(GroupShardAdapter::offsetSummariesForBackup);
     }
 
     /** Returns one page of a shard's offsets for a restore point, or no snapshot if the shard is not active here. */
@@ -151,6 +151,6 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
 
     /** Returns the group offsets for metrics. Skips shards that are loading or busy. */
     public CompletableFuture<List<GroupOffsetsSummary>> offsetSummaries(long withinMs) {
-        return runtime.sample(GroupCoordinatorCore::offsetSummaries, withinMs);
+        return runtime.sample(GroupShardAdapter::offsetSummaries, withinMs);
     }
 }

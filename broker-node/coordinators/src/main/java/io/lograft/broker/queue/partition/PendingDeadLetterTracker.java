@@ -183,7 +183,7 @@ final class PendingDeadLetterTracker {
         return letters;
     }
 
-    /** See {@link QueuePartitionStateMachine#routeDeadLetters}. */
+    /** See {@link QueuePartitionCore#routeDeadLetters}. */
     OptionalInt route(List<DeadLetter> letters, int source, int partitionCount) {
         int wanted = source % partitionCount;
         boolean exists = partition >= 0 && partition < partitionCount;

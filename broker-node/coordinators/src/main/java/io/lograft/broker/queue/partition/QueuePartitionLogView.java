@@ -5,7 +5,7 @@ import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import java.util.Optional;
 
-/** The non-blocking interface through which a {@link QueuePartitionStateMachine} reads its partition's log. */
+/** The non-blocking interface through which a {@link QueuePartitionCore} reads its partition's log. */
 public interface QueuePartitionLogView {
 
     /** Sets the isolation level for all further calls. */

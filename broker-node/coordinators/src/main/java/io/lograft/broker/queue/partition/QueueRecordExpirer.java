@@ -20,7 +20,7 @@ final class QueueRecordExpirer {
         this.scan = scan;
     }
 
-    /** See {@link QueuePartitionStateMachine#giveUpBelow}. */
+    /** See {@link QueuePartitionCore#giveUpBelow}. */
     int giveUpBelow(long offset, PendingDeadLetterTracker deadLetters, long wallMs) {
         OpenQueueRecordLookup records = unfinished.records();
         int room = DYING_MAX - records.count(OpenQueueRecord.State.DYING);

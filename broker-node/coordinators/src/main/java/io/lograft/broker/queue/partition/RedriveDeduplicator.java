@@ -41,7 +41,7 @@ final class RedriveDeduplicator {
         return positions.isEmpty() ? Map.of() : new LinkedHashMap<>(positions);
     }
 
-    /** See {@link QueuePartitionStateMachine#redrive}. */
+    /** See {@link QueuePartitionCore#redrive}. */
     Optional<RedriveCounts> take(
             PartitionId from, List<ParsedDeadLetter> letters, DeadRecordReference.Origin origin, long wallMs) {
         DeadLetterRedriveProgress after = letters.isEmpty()
@@ -54,7 +54,7 @@ final class RedriveDeduplicator {
         return after(chosen).chosen().size() <= DeadLetterRedriveProgress.CHOSEN_MAX;
     }
 
-    /** See {@link QueuePartitionStateMachine#redriveChosen}. */
+    /** See {@link QueuePartitionCore#redriveChosen}. */
     Optional<RedriveCounts> take(SelectedDeadLetters chosen, DeadRecordReference.Origin origin, long wallMs) {
         return take(chosen.from(), chosen.letters(), after(chosen), origin, wallMs);
     }

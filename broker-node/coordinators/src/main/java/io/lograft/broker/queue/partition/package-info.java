@@ -1,7 +1,7 @@
 /**
  * Decides which worker gets which record of a queue's partition.
  *
- * <p>The entry class is {@code QueuePartitionStateMachine}, one for each queue and partition. It keeps what is
+ * <p>The entry class is {@code QueuePartitionCore}, one for each queue and partition. It keeps what is
  * unfinished, and not a window of offsets. The other public types are its log and its stored state.
  *
  * <p>Pure: no thread, clock or I/O. The log is read through the port {@code QueuePartitionLogView}. May use only the

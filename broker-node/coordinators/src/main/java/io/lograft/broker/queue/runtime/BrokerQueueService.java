@@ -15,9 +15,9 @@ import io.lograft.broker.queue.redrive.DeadLetterRedrive;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.redrive.SelectiveRedriveProcedure;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.queue.store.QueueStateRequestRouter;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.service.FreshMetadataBarrier;
@@ -152,9 +152,8 @@ public final class BrokerQueueService implements QueueOperations {
     }
 
     @Override
-    public BrokerQueueWorkerSession open(
-            String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener) {
-        return new BrokerQueueWorkerSessionRuntime(context, queue, member, kind, listener);
+    public WorkerSession open(String queue, String member, QueueWorkerKind kind, WorkerSession.Listener listener) {
+        return new WorkerSessionRuntime(context, queue, member, kind, listener);
     }
 
     @Override

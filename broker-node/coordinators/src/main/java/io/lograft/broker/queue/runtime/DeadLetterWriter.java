@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.queue.DeadLetter;
-import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
+import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -53,7 +53,7 @@ final class DeadLetterWriter {
     }
 
     private final QueuePartitionLeadership term;
-    private final QueuePartitionStateMachine core;
+    private final QueuePartitionCore core;
     private final DeadLetterBatchBuilder batches;
     private final Runnable progressed;
     private boolean isBusy;
@@ -67,8 +67,7 @@ final class DeadLetterWriter {
     /** Up to this sequence the letters go one by one, as the topic has refused them together. */
     private long singleUpTo;
 
-    DeadLetterWriter(
-            QueuePartitionLeadership term, QueuePartitionStateMachine core, long incarnation, Runnable progressed) {
+    DeadLetterWriter(QueuePartitionLeadership term, QueuePartitionCore core, long incarnation, Runnable progressed) {
         this.term = term;
         this.core = core;
         this.progressed = progressed;

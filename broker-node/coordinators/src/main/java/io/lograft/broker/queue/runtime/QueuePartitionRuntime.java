@@ -11,7 +11,7 @@ import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
-import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
+import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Does the I/O for a {@link QueuePartitionStateMachine}, the delivery state of a queue (share group) in one partition.
+ * Does the I/O for a {@link QueuePartitionCore}, the delivery state of a queue (share group) in one partition.
  * It reads the log, persists state changes, and writes failed records to the dead-letter topic. It exists while that
  * state is loaded.
  *
@@ -38,7 +38,7 @@ final class QueuePartitionRuntime {
     /** Retention repeats its demand, so one that it has dropped ends by itself. */
     private static final long GIVE_UP_FOR_MS = 2_000;
 
-    final QueuePartitionStateMachine core;
+    final QueuePartitionCore core;
     final QueueStateWriter writer;
     private final ReplicaRuntime partition;
     private final EventLoop loop;
@@ -68,7 +68,7 @@ final class QueuePartitionRuntime {
         loop = term.loop;
         memory = term.context.memory();
         log = new CachingQueueLog(term.context, term.partition, term.epoch, term.loop, wake);
-        core = new QueuePartitionStateMachine(log, policy, loaded.head(), loaded.pages());
+        core = new QueuePartitionCore(log, policy, loaded.head(), loaded.pages());
         core.truncateTo(loaded.cutOffset());
         core.loadRedriven(RedriveProgressCodec.progress(loaded.stored().getRedrivenList()));
         writer = new QueueStateWriter(term, core, loaded.stored(), wake);
@@ -92,7 +92,7 @@ final class QueuePartitionRuntime {
 
     /** Applies a worker's settlements, and answers once they are stored. */
     void settle(
-            BrokerQueueWorkerSessionRuntime worker,
+            WorkerSessionRuntime worker,
             List<QueueSettlement> settlements,
             QueueClockReading time,
             Consumer<QueueSettleResult> respond) {
@@ -108,9 +108,9 @@ final class QueuePartitionRuntime {
         respondAfterWrite(settled, this::afterFormerLeaders, respond);
     }
 
-    /** See {@link QueuePartitionStateMachine#reclaim}. A worker that has left gets no lease. */
+    /** See {@link QueuePartitionCore#reclaim}. A worker that has left gets no lease. */
     void reclaim(
-            BrokerQueueWorkerSessionRuntime worker,
+            WorkerSessionRuntime worker,
             List<QueueOffsetRange> offsets,
             QueueClockReading time,
             Consumer<QueueSettleResult> respond) {
@@ -143,8 +143,7 @@ final class QueuePartitionRuntime {
     void tick(QueueDeliverySettings policy, QueueClockReading time) {
         core.configure(policy, memory.countRecords(countedRecords, core.openCount()));
         countedRecords = core.openCount();
-        core.tick(time)
-                .forEach((holder, offsets) -> ((BrokerQueueWorkerSessionRuntime) holder).lost(partition.id(), offsets));
+        core.tick(time).forEach((holder, offsets) -> ((WorkerSessionRuntime) holder).lost(partition.id(), offsets));
     }
 
     /** Starts the writes that are due, and returns in how many milliseconds there is something to do. */
@@ -160,7 +159,7 @@ final class QueuePartitionRuntime {
     }
 
     /**
-     * Has the next rounds {@link QueuePartitionStateMachine#giveUpBelow give up} records, and answers with the stored
+     * Has the next rounds {@link QueuePartitionCore#giveUpBelow give up} records, and answers with the stored
      * progress.
      */
     void giveUpBelow(long offset, QueueClockReading time, Consumer<QueueRetentionHold.Progress> respond) {
@@ -173,12 +172,12 @@ final class QueuePartitionRuntime {
                 respond.accept(code == ErrorCode.NONE ? progress : QueueRetentionHold.Progress.UNKNOWN));
     }
 
-    /** See {@link QueuePartitionStateMachine#redrive}. */
+    /** See {@link QueuePartitionCore#redrive}. */
     Optional<RedriveCounts> redrive(PartitionId from, List<ParsedDeadLetter> letters, QueueClockReading time) {
         return core.redrive(from, letters, origin(), time);
     }
 
-    /** See {@link QueuePartitionStateMachine#redriveChosen}. */
+    /** See {@link QueuePartitionCore#redriveChosen}. */
     Optional<RedriveCounts> redriveChosen(SelectedDeadLetters chosen, QueueClockReading time) {
         return core.redriveChosen(chosen, origin(), time);
     }

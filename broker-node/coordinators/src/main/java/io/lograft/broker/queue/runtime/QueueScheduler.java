@@ -134,7 +134,7 @@ final class QueueScheduler {
                 .orElse(QueuePartitionStatus.NOT_STARTED);
     }
 
-    void release(BrokerQueueWorkerSessionRuntime worker) {
+    void release(WorkerSessionRuntime worker) {
         QueueClockReading time = time();
         partitions
                 .values()

@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
+import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.broker.queue.partition.QueueStateWrite;
 import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.model.ErrorCode;
@@ -38,7 +38,7 @@ final class QueueStateWriter {
     private record Waiting(long change, long deadlineMs, BiConsumer<ErrorCode, String> response) {}
 
     private final QueuePartitionLeadership term;
-    private final QueuePartitionStateMachine core;
+    private final QueuePartitionCore core;
     private final long fence;
     private final Runnable progressed;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -50,10 +50,7 @@ final class QueueStateWriter {
     private String failure = "";
 
     QueueStateWriter(
-            QueuePartitionLeadership term,
-            QueuePartitionStateMachine core,
-            QueueHeadValue stored,
-            Runnable progressed) {
+            QueuePartitionLeadership term, QueuePartitionCore core, QueueHeadValue stored, Runnable progressed) {
         this.term = term;
         this.core = core;
         this.fence = stored.getFence();

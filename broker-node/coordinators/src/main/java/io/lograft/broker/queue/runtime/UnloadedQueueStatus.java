@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
+import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 
 /**
@@ -14,7 +14,7 @@ import io.lograft.broker.replica.runtime.ReplicaReadBounds;
  */
 record UnloadedQueueStatus(QueuePartitionStatus last, long atMs, long highWatermark, long nextDueInMs) {
 
-    static UnloadedQueueStatus of(QueuePartitionStateMachine core, ReplicaReadBounds view, QueueClockReading time) {
+    static UnloadedQueueStatus of(QueuePartitionCore core, ReplicaReadBounds view, QueueClockReading time) {
         return new UnloadedQueueStatus(
                 core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
     }

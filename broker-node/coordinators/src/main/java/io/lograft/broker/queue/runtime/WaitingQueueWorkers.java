@@ -35,7 +35,7 @@ final class WaitingQueueWorkers {
 
     /** A waiting request. One for zero records only looks for partitions that have work. */
     private static final class PendingAcquire {
-        final BrokerQueueWorkerSessionRuntime worker;
+        final WorkerSessionRuntime worker;
         final QueueAcquireRequest demand;
         final CompletableFuture<List<QueueAcquireResult>> response;
         EventLoop.Timer timer;
@@ -44,7 +44,7 @@ final class WaitingQueueWorkers {
         boolean awaitsProof;
 
         PendingAcquire(
-                BrokerQueueWorkerSessionRuntime worker,
+                WorkerSessionRuntime worker,
                 QueueAcquireRequest demand,
                 CompletableFuture<List<QueueAcquireResult>> response) {
             this.worker = worker;
@@ -55,10 +55,10 @@ final class WaitingQueueWorkers {
 
     private final QueueScheduler queue;
     private final EventLoop loop;
-    private final Map<BrokerQueueWorkerSessionRuntime, PendingAcquire> waits = new LinkedHashMap<>();
+    private final Map<WorkerSessionRuntime, PendingAcquire> waits = new LinkedHashMap<>();
 
     /** The workers that were notified of work, and until when they are expected; the earliest first. */
-    private final LinkedHashMap<BrokerQueueWorkerSessionRuntime, Long> notified = new LinkedHashMap<>();
+    private final LinkedHashMap<WorkerSessionRuntime, Long> notified = new LinkedHashMap<>();
 
     /** The partitions that have nothing more to give in this round. */
     private final Set<PartitionId> exhausted = new HashSet<>();
@@ -77,7 +77,7 @@ final class WaitingQueueWorkers {
 
     /** The call is served in the next round, after those that wait already. */
     void add(
-            BrokerQueueWorkerSessionRuntime worker,
+            WorkerSessionRuntime worker,
             QueueAcquireRequest demand,
             CompletableFuture<List<QueueAcquireResult>> response) {
         end(worker);
@@ -85,7 +85,7 @@ final class WaitingQueueWorkers {
     }
 
     /** Ends the worker's call without records. */
-    void end(BrokerQueueWorkerSessionRuntime worker) {
+    void end(WorkerSessionRuntime worker) {
         notified.remove(worker);
         PendingAcquire wait = waits.remove(worker);
         if (wait == null) {

@@ -26,8 +26,7 @@ public interface QueueOperations {
      * Opens a session, which must be closed. A partition starts by {@code share.auto.offset.reset} when first used, if
      * {@link QueueExistenceChecker} confirms that the queue exists.
      */
-    BrokerQueueWorkerSession open(
-            String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener);
+    WorkerSession open(String queue, String member, QueueWorkerKind kind, WorkerSession.Listener listener);
 
     /** Takes the command to the partition's leader, on whichever broker that is. Makes one attempt. */
     CompletableFuture<QueueAdminResult> command(

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 public final class TransactionCoordinatorRuntime {
     private final Cluster cluster;
-    private final CoordinatorRuntime<TransactionCoordinatorCore, TransactionRequest, TransactionReply> runtime;
+    private final CoordinatorRuntime<TransactionShardAdapter, TransactionRequest, TransactionReply> runtime;
     private final TransactionPeerClient peers;
     private final BindableService peerService;
     private final TransactionLister listings;
@@ -100,8 +100,8 @@ public final class TransactionCoordinatorRuntime {
         peerService = new TransactionPeerApi(responses, loop, cluster.image());
         TransactionMarkerSender markers = new TransactionMarkerSender(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
-                TransactionCoordinatorCore.KIND,
-                (partition, inbox) -> new TransactionCoordinatorCore(
+                TransactionShardAdapter.KIND,
+                (partition, inbox) -> new TransactionShardAdapter(
                         new TransactionShard(
                                 settings,
                                 budget.bytesMaxOfPartition(cluster.topic().partitionCount()),
@@ -169,7 +169,7 @@ public final class TransactionCoordinatorRuntime {
 
     private LeaderLookupResult coordinatorOf(TransactionRequest.Resolve resolve) {
         return cluster.topic()
-                .leaderOf(TransactionCoordinatorCore.KIND.partitionOf(
+                .leaderOf(TransactionShardAdapter.KIND.partitionOf(
                         resolve, cluster.topic().partitionCount()));
     }
 

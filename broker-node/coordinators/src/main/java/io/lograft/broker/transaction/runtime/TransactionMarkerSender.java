@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Sends transaction markers to partitions and groups, and retries each until it is committed or its target no longer
  * exists. Thread-safe.
  */
-final class TransactionMarkerSender implements TransactionCoordinatorCore.Markers {
+final class TransactionMarkerSender implements TransactionShardAdapter.Markers {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionMarkerSender.class);
     private static final Backoff BACKOFF = new Backoff(5, 500);
 

@@ -113,13 +113,13 @@ final class CoordinatorShardTest {
         return registry.find(partition).orElseThrow();
     }
 
-    private CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard() throws Exception {
+    private CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard() throws Exception {
         ReplicaRuntime partition = opened(OFFSETS);
-        CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
-                GroupCoordinatorCore.KIND,
+        CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
+                GroupShardAdapter.KIND,
                 CoordinatorLogAccess.of(partition),
                 CoordinatorLoop.of(groups, () -> true),
-                inbox -> new GroupCoordinatorCore(
+                inbox -> new GroupShardAdapter(
                         new GroupShard(
                                 GroupCoordinatorSettings.DEFAULT,
                                 (groupId, kind) -> {
@@ -167,7 +167,7 @@ final class CoordinatorShardTest {
     }
 
     private CompletableFuture<GroupReply> ask(
-            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request) {
+            CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard, GroupRequest request) {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         groups.execute(() -> shard.handle(request, new CompletableFuture<>(), reply::complete));
         return reply;
@@ -184,7 +184,7 @@ final class CoordinatorShardTest {
                 List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
     }
 
-    private long committed(CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard) throws Exception {
+    private long committed(CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard) throws Exception {
         GroupReply reply = ask(shard, new GroupRequest.FetchOffsets("g")).get(20, TimeUnit.SECONDS);
         assertThat(reply).isInstanceOf(GroupReply.Offsets.class);
         return ((GroupReply.Offsets) reply).offsets().get(ORDERS).offset();
@@ -192,7 +192,7 @@ final class CoordinatorShardTest {
 
     /** Asks again while the shard is not awake in its new epoch yet. */
     private GroupReply untilServed(
-            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
+            CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard, GroupRequest request)
             throws Exception {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (System.nanoTime() < deadlineNs) {
@@ -372,7 +372,7 @@ final class CoordinatorShardTest {
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_COORDINATOR));
     }
 
-    private GroupReply askAsOf(int leaderEpoch, CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard)
+    private GroupReply askAsOf(int leaderEpoch, CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard)
             throws Exception {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         GroupRequest question = new GroupRequest.FetchOffsets("g");
@@ -436,7 +436,7 @@ final class CoordinatorShardTest {
 
     /** The loading ends once the other replica has left the ISR. */
     private CompletableFuture<GroupReply> commitWhileLoading(
-            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard) throws Exception {
+            CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard) throws Exception {
         untilServed(shard, commit(1));
         PartitionLeaderAndIsr.Member self = new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true);
         PartitionLeaderAndIsr.Member other = new PartitionLeaderAndIsr.Member(new BrokerId(2), 3, true, false, true);
@@ -453,7 +453,7 @@ final class CoordinatorShardTest {
 
     /** Asks again until the shard keeps the request, as it does while it loads. */
     private CompletableFuture<GroupReply> untilKept(
-            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
+            CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard, GroupRequest request)
             throws Exception {
         while (true) {
             CompletableFuture<GroupReply> reply = ask(shard, request);
@@ -469,7 +469,7 @@ final class CoordinatorShardTest {
 
     /** Asks again until the shard decides, whose answer then waits. */
     private CompletableFuture<GroupReply> untilTaken(
-            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
+            CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard, GroupRequest request)
             throws Exception {
         ReplicaRuntime partition = registry.find(OFFSETS).orElseThrow();
         long endBefore = partition.log().logEndOffset();

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A {@link SimShardHost} that runs groups. */
-public final class SimGroupHost extends SimShardHost<GroupCoordinatorCore, GroupRequest, GroupReply> {
+public final class SimGroupHost extends SimShardHost<GroupShardAdapter, GroupRequest, GroupReply> {
 
     public SimGroupHost(
             SimWorld world,
@@ -26,8 +26,8 @@ public final class SimGroupHost extends SimShardHost<GroupCoordinatorCore, Group
                 world,
                 partition,
                 scenario,
-                GroupCoordinatorCore.KIND,
-                inbox -> new GroupCoordinatorCore(
+                GroupShardAdapter.KIND,
+                inbox -> new GroupShardAdapter(
                         shards.get(),
                         inbox,
                         TransactionOutcomeResolver.NONE,
@@ -40,7 +40,7 @@ public final class SimGroupHost extends SimShardHost<GroupCoordinatorCore, Group
 
     /** The groups as the shard has decided them, committed or not; none while it does not serve. */
     public List<GroupOverview> groups() {
-        return sample(GroupCoordinatorCore::list);
+        return sample(GroupShardAdapter::list);
     }
 
     public Optional<GroupOverview> describe(String groupId) {

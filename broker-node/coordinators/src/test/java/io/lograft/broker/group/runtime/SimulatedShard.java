@@ -23,7 +23,7 @@ public final class SimulatedShard {
     /** A loop in simulated time. */
     public interface Loop extends CoordinatorLoop {}
 
-    private final CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard;
+    private final CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard;
 
     public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores) {
         this(replica, loop, cores, TransactionOutcomeResolver.NONE);
@@ -31,11 +31,10 @@ public final class SimulatedShard {
 
     public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores, TransactionOutcomeResolver resolver) {
         shard = new CoordinatorShard<>(
-                GroupCoordinatorCore.KIND,
+                GroupShardAdapter.KIND,
                 replica,
                 loop,
-                inbox -> new GroupCoordinatorCore(
-                        cores.get(), inbox, resolver, GroupCoordinatorMemoryBudget.unlimited()));
+                inbox -> new GroupShardAdapter(cores.get(), inbox, resolver, GroupCoordinatorMemoryBudget.unlimited()));
     }
 
     /** As the runtime tells it. */
@@ -61,7 +60,7 @@ public final class SimulatedShard {
 
     /** On the loop. */
     public void list(Consumer<Collection<GroupOverview>> reply) {
-        shard.collect(GroupCoordinatorCore::list, reply);
+        shard.collect(GroupShardAdapter::list, reply);
     }
 
     /** On the loop. */

@@ -33,7 +33,7 @@ final class DrivenQueue {
 
     final MemoryQueueLog log = new MemoryQueueLog();
     final SortedMap<Long, ByteBuffer> pages = new TreeMap<>();
-    QueuePartitionStateMachine core;
+    QueuePartitionCore core;
     long nowMs;
     long wallMs = START_MS;
     boolean isStoring = true;
@@ -159,7 +159,7 @@ final class DrivenQueue {
     }
 
     void failOver() {
-        core = new QueuePartitionStateMachine(log, policy, QueueStateHeader.decode(ByteBuffer.wrap(head)), pages);
+        core = new QueuePartitionCore(log, policy, QueueStateHeader.decode(ByteBuffer.wrap(head)), pages);
     }
 
     int storedBytes() {

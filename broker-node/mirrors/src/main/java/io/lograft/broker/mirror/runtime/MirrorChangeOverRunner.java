@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.mirror.MirrorChangeOverCore;
+import io.lograft.broker.mirror.ChangeOverProcedure;
 import io.lograft.broker.mirror.MirrorChangeOverEffect;
 import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorFailures;
@@ -30,14 +30,14 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
 
     private final MirrorContext context;
     private final Mirror mirror;
-    private final MirrorChangeOverCore core;
+    private final ChangeOverProcedure core;
     private final MirrorLoop loop;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private Optional<MirrorStatusSnapshot> latestStatus = Optional.empty();
     private Optional<MirrorStatusSnapshot> statusBeforeLastChange = Optional.empty();
     private long wakeAtMs;
 
-    MirrorChangeOverRunner(MirrorContext context, Mirror mirror, MirrorChangeOverCore core, long delayMs) {
+    MirrorChangeOverRunner(MirrorContext context, Mirror mirror, ChangeOverProcedure core, long delayMs) {
         this.context = context;
         this.mirror = mirror;
         this.core = core;

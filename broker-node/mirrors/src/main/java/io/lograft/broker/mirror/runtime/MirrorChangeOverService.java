@@ -1,10 +1,10 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.ChangeOverProcedure;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
-import io.lograft.broker.mirror.MirrorChangeOver;
 import io.lograft.broker.mirror.MirrorChangeOverCore;
-import io.lograft.broker.mirror.MirrorChangeOverUndo;
+import io.lograft.broker.mirror.MirrorChangeOverUndoCore;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.metadata.command.Feature;
@@ -51,8 +51,8 @@ final class MirrorChangeOverService {
 
     /** Throws {@link RequestFailedException} for a request that cannot work. The future fails with one too. */
     CompletableFuture<EndMirrorResponse> serve(EndMirrorRequest wireRequest) {
-        MirrorChangeOver.Request request = requestOf(wireRequest);
-        MirrorChangeOver core = new MirrorChangeOver(
+        MirrorChangeOverCore.Request request = requestOf(wireRequest);
+        MirrorChangeOverCore core = new MirrorChangeOverCore(
                 request, context.image(), attemptId(), context.metadata().self());
         return start(context.metadata().mirror(wireRequest.getName()), core, 0)
                 .thenApply(outcome -> response(request, outcome));
@@ -60,7 +60,7 @@ final class MirrorChangeOverService {
 
     /** Tells which groups a request would name if it completed with the offsets that are here now. It changes nothing. */
     CompletableFuture<EndMirrorResponse> plan(EndMirrorRequest wireRequest) {
-        MirrorChangeOver.Request request = requestOf(wireRequest);
+        MirrorChangeOverCore.Request request = requestOf(wireRequest);
         SortedSet<String> topics = request.topicsIn(context.image(), link -> true);
         request.topics().stream()
                 .filter(name -> !topics.contains(name))
@@ -80,10 +80,10 @@ final class MirrorChangeOverService {
         });
     }
 
-    private MirrorChangeOver.Request requestOf(EndMirrorRequest wireRequest) {
+    private MirrorChangeOverCore.Request requestOf(EndMirrorRequest wireRequest) {
         long timeoutMs =
                 wireRequest.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(wireRequest.getTimeoutMs(), TIMEOUT_MS_MAX);
-        return new MirrorChangeOver.Request(
+        return new MirrorChangeOverCore.Request(
                 wireRequest.getName(),
                 wireRequest.getTopicsList(),
                 wireRequest.getFailover(),
@@ -96,12 +96,12 @@ final class MirrorChangeOverService {
         ClusterImage image = context.image();
         for (Mirror mirror : isClosed ? List.<Mirror>of() : image.mirrors().all()) {
             MirrorProgress progress = image.mirrors().progress(mirror.name());
-            if (MirrorChangeOverUndo.isDueAt(context.metadata().self(), progress, image)
+            if (MirrorChangeOverUndoCore.isDueAt(context.metadata().self(), progress, image)
                     && running.stream().noneMatch(run -> run.mirror().equals(mirror.name()))) {
                 LOG.info("undoing an unfinished promotion or failover of mirror {}", mirror.name());
                 var unused = start(
                         mirror,
-                        MirrorChangeOverUndo.ofAbandoned(
+                        MirrorChangeOverUndoCore.ofAbandoned(
                                 progress, attemptId(), context.metadata().self()),
                         UNDO_PAUSE_MS);
             }
@@ -109,7 +109,7 @@ final class MirrorChangeOverService {
     }
 
     private synchronized CompletableFuture<MirrorChangeOverRunner.Outcome> start(
-            Mirror mirror, MirrorChangeOverCore core, long delayMs) {
+            Mirror mirror, ChangeOverProcedure core, long delayMs) {
         MirrorChangeOverRunner run = new MirrorChangeOverRunner(context, mirror, core, delayMs);
         running.add(new Running(mirror.name(), run.loop()));
         if (isClosed) {
@@ -126,7 +126,7 @@ final class MirrorChangeOverService {
         return context.random().getAsLong() | 1;
     }
 
-    private EndMirrorResponse response(MirrorChangeOver.Request request, MirrorChangeOverRunner.Outcome outcome) {
+    private EndMirrorResponse response(MirrorChangeOverCore.Request request, MirrorChangeOverRunner.Outcome outcome) {
         EndMirrorResponse.Builder response =
                 EndMirrorResponse.newBuilder().addAllNotes(outcome.success().notes());
         for (CopyStatus copy :
@@ -163,7 +163,7 @@ final class MirrorChangeOverService {
 
     /** All of it follows from stored state, so a command that is repeated after a lost answer names the groups again. */
     private void nameGroups(
-            MirrorChangeOver.Request request,
+            MirrorChangeOverCore.Request request,
             Set<String> failedOver,
             MirrorLocalOffsets here,
             EndMirrorResponse.Builder response) {

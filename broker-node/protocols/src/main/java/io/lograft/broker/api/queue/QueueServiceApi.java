@@ -11,10 +11,10 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.ShareGroupService;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -106,11 +106,11 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                                     .topic())
                     .orElseThrow(() -> GrpcErrors.exception(
                             ErrorCode.LEASE_LOST, "the record's topic was recreated or restored since its delivery"));
-            BrokerQueueWorkerSession worker = queues.open(
+            WorkerSession worker = queues.open(
                     QueueServiceCodec.queue(request.getQueue()),
                     QueueServiceCodec.member(member),
                     QueueWorkerKind.NATIVE,
-                    BrokerQueueWorkerSession.Listener.NONE);
+                    WorkerSession.Listener.NONE);
             return QueueWorkerStreamHandler.settle(worker, request.getSettlements())
                     .thenApply(settled -> SettleRecordsResponse.newBuilder()
                             .setSettled(settled)

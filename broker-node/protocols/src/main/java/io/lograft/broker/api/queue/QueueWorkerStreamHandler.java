@@ -12,8 +12,8 @@ import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -59,7 +59,7 @@ final class QueueWorkerStreamHandler implements StreamObserver<LeaseRecordsReque
     private ClusterImage image;
     private QueueDeliverySettings policy;
     private LeaseRecordsRequest.Start start;
-    private BrokerQueueWorkerSession worker;
+    private WorkerSession worker;
     private List<PartitionId> partitions = List.of();
     private LeaseRecordsResponse.Builder next;
     private int credit;
@@ -195,7 +195,7 @@ final class QueueWorkerStreamHandler implements StreamObserver<LeaseRecordsReque
     }
 
     /** Reclaims the leases that the request lists, and settles its offset ranges. */
-    static CompletableFuture<PartitionSettled> settle(BrokerQueueWorkerSession worker, PartitionSettlements request) {
+    static CompletableFuture<PartitionSettled> settle(WorkerSession worker, PartitionSettlements request) {
         PartitionId partition = QueueServiceCodec.partition(request.getPartition());
         List<QueueSettlement> settlements = request.getSpansList().stream()
                 .map(QueueServiceCodec::settlement)

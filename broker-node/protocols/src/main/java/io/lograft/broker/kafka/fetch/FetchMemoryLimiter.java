@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.fetch;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
@@ -75,7 +75,7 @@ public final class FetchMemoryLimiter {
      * or from users that hold more.
      */
     public void waiting(Tenant user, TenantFairSharePool.Lease lease) {
-        refusals.refuse(BrokerOverloadLimit.FETCH_MEMORY, "a fetch of " + user + " waits for memory");
+        refusals.refuse(OverloadLimitName.FETCH_MEMORY, "a fetch of " + user + " waits for memory");
         Unsent largest = unsent.stream()
                 .filter(response -> response.connection().unreadMs() >= UNREAD_MS_MIN)
                 .filter(response ->
@@ -84,7 +84,7 @@ public final class FetchMemoryLimiter {
                 .orElse(null);
         if (largest != null && unsent.remove(largest)) {
             refusals.refuse(
-                    BrokerOverloadLimit.UNREAD_FETCHES,
+                    OverloadLimitName.UNREAD_FETCHES,
                     "closed a connection from " + largest.connection().clientHost()
                             + " that does not read its records, because other fetches wait for memory");
             largest.connection().drop();

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.share;
 
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collection;
@@ -12,11 +12,11 @@ import java.util.Set;
 
 /**
  * The share session (KIP-932) of one share group member. It has the partitions that the member fetches from this
- * broker, and the {@code BrokerQueueWorkerSession} that holds the member's acquired records. Thread-safe, because a
+ * broker, and the {@code WorkerSession} that holds the member's acquired records. Thread-safe, because a
  * client may use a share session over a second connection.
  */
 final class ShareSession {
-    private final BrokerQueueWorkerSession worker;
+    private final WorkerSession worker;
     private final long connection;
     private final Set<PartitionId> partitions = new LinkedHashSet<>();
 
@@ -26,12 +26,12 @@ final class ShareSession {
     private int nextEpoch = 1;
 
     /** Creates a session that closes with the connection that has this number. */
-    ShareSession(BrokerQueueWorkerSession worker, long connection) {
+    ShareSession(WorkerSession worker, long connection) {
         this.worker = worker;
         this.connection = connection;
     }
 
-    BrokerQueueWorkerSession worker() {
+    WorkerSession worker() {
         return worker;
     }
 

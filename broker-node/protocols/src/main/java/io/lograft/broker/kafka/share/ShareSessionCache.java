@@ -2,8 +2,8 @@ package io.lograft.broker.kafka.share;
 
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.queue.QueueWorkerKind;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.metadata.setting.QueueSettingTable;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,8 +89,7 @@ final class ShareSessionCache {
                     "a connection has at most " + PER_CONNECTION_MAX + " share sessions");
         }
         ShareSession session = new ShareSession(
-                queues.open(key.group(), key.member(), QueueWorkerKind.KAFKA, BrokerQueueWorkerSession.Listener.NONE),
-                connection);
+                queues.open(key.group(), key.member(), QueueWorkerKind.KAFKA, WorkerSession.Listener.NONE), connection);
         sessions.put(key, session);
         keysByConnection.get(connection).add(key);
         return new Admitted(session);

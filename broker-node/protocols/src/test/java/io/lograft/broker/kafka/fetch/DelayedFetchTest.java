@@ -2,8 +2,8 @@ package io.lograft.broker.kafka.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -80,7 +80,7 @@ final class DelayedFetchTest {
     void aFetchThatWaitsForMemoryTakesThatOfAClientWhichDoesNotRead() {
         int bytes = read(request());
         List<EmbeddedChannel> stalled = new ArrayList<>();
-        while (broker.refusals.of(BrokerOverloadLimit.FETCH_MEMORY) == 0) {
+        while (broker.refusals.of(OverloadLimitName.FETCH_MEMORY) == 0) {
             assertThat(stalled).hasSizeLessThan(MEMORY_BYTES);
             EmbeddedChannel consumer = broker.connect();
             consumer.freezeTime();

@@ -2,9 +2,9 @@ package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.remote.RemoteLogCore;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
-import io.lograft.broker.remote.RemoteLogStateMachine;
 import io.lograft.broker.remote.format.BackedUpRetentionSettings;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs tiered storage for one partition that this broker leads. It passes snapshots of the local log to the
- * {@link RemoteLogStateMachine} state machine, and performs the operations, such as uploads, that the state machine
+ * {@link RemoteLogCore} state machine, and performs the operations, such as uploads, that the state machine
  * requests. Owned by: the remote storage loop.
  */
 final class RemoteLogRuntime {
@@ -40,12 +40,12 @@ final class RemoteLogRuntime {
     private static final long WARN_AGAIN_MS = 60_000;
     private static final RemoteLogEvent SUCCEEDED = new RemoteLogEvent.Succeeded();
 
-    private final TieredLeaderPartition partition;
+    private final TieredLeadershipId partition;
     private final RemoteStorageContext context;
-    private final RemoteLogStateMachine core;
+    private final RemoteLogCore core;
     private final RemoteUploadQueue uploads;
     private final RemoteSweepQueue sweeps;
-    private final RemoteStorageLeaderCatchUp catchUp;
+    private final LeaderCatchUp catchUp;
     private final StateMachineDriver<RemoteLogEvent, RemoteLogEffect> driver;
     private boolean isSnapshotPending;
 
@@ -61,8 +61,8 @@ final class RemoteLogRuntime {
     private Optional<FailureTrackingObjectStore.Incident> lastFailure = Optional.empty();
 
     RemoteLogRuntime(
-            TieredLeaderPartition partition,
-            RemoteLogStateMachine core,
+            TieredLeadershipId partition,
+            RemoteLogCore core,
             RemoteUploadQueue uploads,
             RemoteSweepQueue sweeps,
             StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> interceptor) {
@@ -71,7 +71,7 @@ final class RemoteLogRuntime {
         this.core = core;
         this.uploads = uploads;
         this.sweeps = sweeps;
-        this.catchUp = new RemoteStorageLeaderCatchUp(partition, this::warn);
+        this.catchUp = new LeaderCatchUp(partition, this::warn);
         this.driver = new StateMachineDriver<>(
                 core::on,
                 StateMachineDriver.Shell.of(this::execute),

@@ -2,10 +2,10 @@ package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.remote.RemoteLogCore;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.RemoteLogLimits;
-import io.lograft.broker.remote.RemoteLogStateMachine;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
@@ -143,7 +143,7 @@ public final class RemoteLogScheduler {
             if (partition.isLedBy(context.self().get().id()) && !led.containsKey(id)) {
                 RemoteObjectKeys keys = new RemoteObjectKeys(
                         RemoteObjectKeys.ofPartition(image.clusterId(), id), partition.leaderEpoch());
-                RemoteLogStateMachine core = new RemoteLogStateMachine(
+                RemoteLogCore core = new RemoteLogCore(
                         image.remote().log(id),
                         keys,
                         limits,
@@ -152,7 +152,7 @@ public final class RemoteLogScheduler {
                 led.put(
                         id,
                         new RemoteLogRuntime(
-                                new TieredLeaderPartition(context, id, image.nameOf(id), partition.leaderEpoch()),
+                                new TieredLeadershipId(context, id, image.nameOf(id), partition.leaderEpoch()),
                                 core,
                                 uploads,
                                 sweeps,

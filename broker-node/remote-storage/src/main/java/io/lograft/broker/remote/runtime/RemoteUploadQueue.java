@@ -69,7 +69,7 @@ public final class RemoteUploadQueue {
 
     /** Builds and stores an object. {@code before} are the objects in front of it that may not be stored yet. */
     CompletableFuture<Outcome> add(
-            TieredLeaderPartition partition, RemoteLogEffect.Upload upload, Optional<Begun> before) {
+            TieredLeadershipId partition, RemoteLogEffect.Upload upload, Optional<Begun> before) {
         CompletableFuture<Void> earlier =
                 before.map(Begun::stored).orElseGet(() -> CompletableFuture.completedFuture(null));
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -163,7 +163,7 @@ public final class RemoteUploadQueue {
 
     /** The replica knows its producers only as they are at the log end, so each footer follows from the one before. */
     private CompletableFuture<List<ProducerStates.Entry>> producersBefore(
-            TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
+            TieredLeadershipId partition, RemoteLogEffect.Upload upload) {
         return upload.previous()
                 .map(context.downloads()::producers)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
@@ -180,7 +180,7 @@ public final class RemoteUploadQueue {
     }
 
     private CompletableFuture<RemoteObjectBuilder.Finished> read(
-            TieredLeaderPartition partition, RemoteLogEffect.Upload upload, List<ProducerStates.Entry> producers) {
+            TieredLeadershipId partition, RemoteLogEffect.Upload upload, List<ProducerStates.Entry> producers) {
 
         ReplicaRuntime replica = partition.replica().orElse(null);
         if (replica == null) {

@@ -83,18 +83,18 @@ public final class ReplicaRuntime {
     private boolean isListedAsWaiting;
 
     /** A pure replica with the log that it decides about. */
-    public record Core(
+    public record Parts(
             PartitionReplica replica,
             PartitionLog log,
             StateMachineInterceptor<ReplicaEvent, ReplicaEffect> interceptor) {}
 
     /** The replica is idle until its first {@link #configure}. */
     public ReplicaRuntime(
-            DesiredReplicaState spec, Core core, PartitionLoopContext loopContext, ReplicaDependencies dependencies) {
+            DesiredReplicaState spec, Parts parts, PartitionLoopContext loopContext, ReplicaDependencies dependencies) {
         name = spec.name().toString();
         isSealed = SealedNames.isSealed(spec.name().topic());
-        log = core.log();
-        replica = core.replica();
+        log = parts.log();
+        replica = parts.replica();
         log.keepMarkersFrom(replica::leastSentOffset);
         log.peerCompaction().enable();
         produceCheck = new ProducedBatchValidator(spec.produce());
@@ -103,7 +103,7 @@ public final class ReplicaRuntime {
                 loopContext.loop(), dependencies.threads().changes(), this::touch);
         context = new ReplicaContext(spec.id(), spec.name(), log, loopContext, loop, dependencies, this::on);
         driver = new StateMachineDriver<>(
-                replica::on, this::execute, loopContext.loop().clock()::nowMs, core.interceptor());
+                replica::on, this::execute, loopContext.loop().clock()::nowMs, parts.interceptor());
         broker = spec.configuration().self();
         followerReaders = new FollowerConsumerTracker(context);
         requests = new PendingProduceAndDeleteTracker(context);

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.client.core.group.ClientGroupMemberEffect;
-import io.lograft.client.core.group.ClientGroupMemberEvent;
-import io.lograft.client.core.group.ClientGroupMemberStateMachine;
+import io.lograft.client.core.group.GroupMemberCore;
+import io.lograft.client.core.group.GroupMemberEffect;
+import io.lograft.client.core.group.GroupMemberEvent;
 import io.lograft.client.core.group.InitialOffsetCommitCore;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -15,11 +15,11 @@ import java.util.TreeSet;
  * Watches the events of a real membership: by the time a partition goes back to the group, the group has an offset in
  * it. A partition is excused where the member lost it, or where its commit was refused or took too long.
  */
-final class HandoverChecker implements ClientGroupMemberStateMachine {
+final class HandoverChecker implements GroupMemberCore {
     /** Partitions that the application has given up, and the event by which the group will get them. */
-    private record Handover(ClientGroupMemberEvent event, Set<PartitionId> partitions, long sinceMs) {}
+    private record Handover(GroupMemberEvent event, Set<PartitionId> partitions, long sinceMs) {}
 
-    private final ClientGroupMemberStateMachine membership;
+    private final GroupMemberCore membership;
     private final SimProcess process;
     private final String groupId;
     private final List<Handover> pending = new ArrayList<>();
@@ -27,14 +27,14 @@ final class HandoverChecker implements ClientGroupMemberStateMachine {
     /** The application has not learnt of their loss yet. */
     private final Set<PartitionId> lost = new TreeSet<>();
 
-    HandoverChecker(ClientGroupMemberStateMachine membership, SimProcess process, String groupId) {
+    HandoverChecker(GroupMemberCore membership, SimProcess process, String groupId) {
         this.membership = membership;
         this.process = process;
         this.groupId = groupId;
     }
 
     /** The application has given these up without a failed commit; the event will follow. */
-    void expect(ClientGroupMemberEvent event, Set<PartitionId> partitions) {
+    void expect(GroupMemberEvent event, Set<PartitionId> partitions) {
         Set<PartitionId> owned = new TreeSet<>(partitions);
         owned.removeAll(lost);
         pending.add(new Handover(event, owned, process.world().nowMs()));
@@ -56,7 +56,7 @@ final class HandoverChecker implements ClientGroupMemberStateMachine {
     }
 
     @Override
-    public void on(ClientGroupMemberEvent event, long nowMs, List<ClientGroupMemberEffect> effects) {
+    public void on(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
         for (int i = 0; i < pending.size(); i++) {
             if (pending.get(i).event().equals(event)) {
                 check(pending.remove(i), nowMs);

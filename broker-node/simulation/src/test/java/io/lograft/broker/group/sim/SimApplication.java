@@ -2,9 +2,9 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
-import io.lograft.client.core.group.ClientGroupMemberCore;
-import io.lograft.client.core.group.ClientPendingAssignmentTracker;
+import io.lograft.client.core.group.GroupMemberDriver;
 import io.lograft.client.core.group.OffsetCommitEntry;
+import io.lograft.client.core.group.PendingAssignmentTracker;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -39,7 +39,7 @@ final class SimApplication {
 
     private final SimProcess process;
     private final String groupId;
-    private final ClientGroupMemberCore member;
+    private final GroupMemberDriver member;
     /** True for a partition that was added since this member reads the topic. */
     private final Predicate<PartitionId> isAdded;
 
@@ -54,7 +54,7 @@ final class SimApplication {
 
     private long commitDueMs;
 
-    SimApplication(SimProcess process, String groupId, ClientGroupMemberCore member, Predicate<PartitionId> isAdded) {
+    SimApplication(SimProcess process, String groupId, GroupMemberDriver member, Predicate<PartitionId> isAdded) {
         this.process = process;
         this.groupId = groupId;
         this.member = member;
@@ -92,11 +92,11 @@ final class SimApplication {
 
     // ---- partitions that come
 
-    void assign(Map<TopicPartition, ClientPendingAssignmentTracker.Start> partitions) {
+    void assign(Map<TopicPartition, PendingAssignmentTracker.Start> partitions) {
         steps.add(() -> partitions.values().forEach(this::begin));
     }
 
-    private void begin(ClientPendingAssignmentTracker.Start start) {
+    private void begin(PendingAssignmentTracker.Start start) {
         Reading reading = new Reading();
         readings.put(start.id(), reading);
         if (start.committed() != null) {

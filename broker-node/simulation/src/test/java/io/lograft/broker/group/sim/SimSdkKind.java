@@ -9,7 +9,7 @@ import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.assign.RoundRobinAssignor;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +50,7 @@ final class SimSdkKind implements SimKind {
 
     @Override
     public SimMember member(SimProcess process, SimPlace place) {
-        ClientGroupMemberSettings settings = new ClientGroupMemberSettings(
+        GroupMemberSettings settings = new GroupMemberSettings(
                 place.groupId(),
                 place.instanceId(),
                 place.name(),

@@ -2,11 +2,11 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.client.core.ClientMetadataSnapshot;
-import io.lograft.client.core.group.ClientGroupMemberCore;
-import io.lograft.client.core.group.ClientGroupMemberEvent;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
-import io.lograft.client.core.group.ClientGroupMemberStateMachine;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
+import io.lograft.client.core.group.GroupMemberCore;
+import io.lograft.client.core.group.GroupMemberDriver;
+import io.lograft.client.core.group.GroupMemberEvent;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A process that runs the SDK's {@link ClientGroupMemberCore} under an application whose handler takes no time. */
+/** A process that runs the SDK's {@link GroupMemberDriver} under an application whose handler takes no time. */
 final class SimSdkMember extends SimSdkPort implements SimMember {
     private final SimPlace place;
     private final HandoverChecker handovers;
-    private final ClientGroupMemberCore member;
+    private final GroupMemberDriver member;
     private final SimApplication application;
 
     private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
@@ -31,11 +31,11 @@ final class SimSdkMember extends SimSdkPort implements SimMember {
 
     private int extraTopics;
 
-    SimSdkMember(SimProcess process, SimPlace place, ClientGroupMemberSettings settings) {
+    SimSdkMember(SimProcess process, SimPlace place, GroupMemberSettings settings) {
         super(process, settings);
         this.place = place;
         this.handovers = new HandoverChecker(membership, process, place.groupId());
-        this.member = new ClientGroupMemberCore(settings, handovers, this);
+        this.member = new GroupMemberDriver(settings, handovers, this);
         this.application = new SimApplication(process, place.groupId(), member, this::isAdded);
     }
 
@@ -99,7 +99,7 @@ final class SimSdkMember extends SimSdkPort implements SimMember {
             case ConsumerAssignmentChange.Revoked revoked ->
                 application.revoke(revoked.partitions(), givenUp -> {
                     handovers.expect(
-                            new ClientGroupMemberEvent.RevocationCompleted(revoked.incarnation(), revoked.partitions()),
+                            new GroupMemberEvent.RevocationCompleted(revoked.incarnation(), revoked.partitions()),
                             givenUp);
                     if (process.mutation() == GroupMutation.HANDOVER_NOT_HELD) {
                         givenUp.forEach(
@@ -132,7 +132,7 @@ final class SimSdkMember extends SimSdkPort implements SimMember {
 
     @Override
     public long idleSinceMs() {
-        return ClientGroupMemberEvent.Tick.POLLING;
+        return GroupMemberEvent.Tick.POLLING;
     }
 
     @Override
@@ -144,7 +144,7 @@ final class SimSdkMember extends SimSdkPort implements SimMember {
     public void leave(Runnable then) {
         application.revokeAll(givenUp -> {
             isReading = false;
-            handovers.expect(ClientGroupMemberEvent.Unsubscribed.INSTANCE, givenUp);
+            handovers.expect(GroupMemberEvent.Unsubscribed.INSTANCE, givenUp);
             member.unsubscribe(then);
         });
     }
@@ -177,7 +177,7 @@ final class SimSdkMember extends SimSdkPort implements SimMember {
 
     @Override
     public boolean isSettled() {
-        return membership.memberEpoch() != ClientGroupMemberStateMachine.NO_EPOCH && application.isReady();
+        return membership.memberEpoch() != GroupMemberCore.NO_EPOCH && application.isReady();
     }
 
     @Override

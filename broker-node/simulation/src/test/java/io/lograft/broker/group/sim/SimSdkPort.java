@@ -12,13 +12,13 @@ import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.group.ClassicGroupRequest;
-import io.lograft.client.core.group.ClientFetchedGroupOffsets;
-import io.lograft.client.core.group.ClientGroupMemberCore;
-import io.lograft.client.core.group.ClientGroupMemberEffect;
-import io.lograft.client.core.group.ClientGroupMemberEvent;
-import io.lograft.client.core.group.ClientGroupMemberPort;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
-import io.lograft.client.core.group.ClientGroupMemberStateMachine;
+import io.lograft.client.core.group.FetchedGroupOffsets;
+import io.lograft.client.core.group.GroupMemberCore;
+import io.lograft.client.core.group.GroupMemberDriver;
+import io.lograft.client.core.group.GroupMemberEffect;
+import io.lograft.client.core.group.GroupMemberEvent;
+import io.lograft.client.core.group.GroupMemberPort;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -37,13 +37,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Connects the SDK's {@link ClientGroupMemberCore} to simulated time and to the coordinator. A subclass is its application. */
-abstract class SimSdkPort implements ClientGroupMemberPort {
+/** Connects the SDK's {@link GroupMemberDriver} to simulated time and to the coordinator. A subclass is its application. */
+abstract class SimSdkPort implements GroupMemberPort {
     final SimProcess process;
-    final ClientGroupMemberStateMachine membership;
-    private final ClientGroupMemberSettings settings;
+    final GroupMemberCore membership;
+    private final GroupMemberSettings settings;
 
-    SimSdkPort(SimProcess process, ClientGroupMemberSettings settings) {
+    SimSdkPort(SimProcess process, GroupMemberSettings settings) {
         this.process = process;
         this.settings = settings;
         this.membership = settings.newMembership(process.name());
@@ -87,7 +87,7 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
 
     @Override
     public void heartbeat(
-            String memberId, ClientGroupMemberEffect.Send send, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
+            String memberId, GroupMemberEffect.Send send, long timeoutMs, Consumer<GroupMemberEvent> done) {
         GroupRequest request = new GroupRequest.ConsumerHeartbeat(
                 settings.groupId(),
                 identity(memberId),
@@ -102,14 +102,13 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
         caller(send.number(), timeoutMs, done).ask(request, reply -> {
             if (!(reply instanceof GroupReply.Assigned assigned)) {
                 // It has left.
-                return new ClientGroupMemberEvent.HeartbeatAccepted(
-                        send.number(), ClientGroupMemberStateMachine.NO_EPOCH, Set.of(), 1);
+                return new GroupMemberEvent.HeartbeatAccepted(send.number(), GroupMemberCore.NO_EPOCH, Set.of(), 1);
             }
             tookAll(assigned.memberEpoch(), assigned.assignment());
-            if (send.memberEpoch() == ClientGroupMemberStateMachine.NO_EPOCH) {
+            if (send.memberEpoch() == GroupMemberCore.NO_EPOCH) {
                 process.mayLoseCoordinator();
             }
-            return new ClientGroupMemberEvent.HeartbeatAccepted(
+            return new GroupMemberEvent.HeartbeatAccepted(
                     send.number(), assigned.memberEpoch(), assigned.assignment(), assigned.heartbeatIntervalMs());
         });
     }
@@ -122,16 +121,16 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
 
     /** Sends a request whose outcome is an event of the membership. */
     private interface Caller {
-        void ask(GroupRequest request, Function<GroupReply, ClientGroupMemberEvent> answered);
+        void ask(GroupRequest request, Function<GroupReply, GroupMemberEvent> answered);
     }
 
-    private Caller caller(long number, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
+    private Caller caller(long number, long timeoutMs, Consumer<GroupMemberEvent> done) {
         return (request, answered) -> process.send(
                 request,
                 timeoutMs,
                 reply -> done.accept(
                         reply instanceof Refused refused
-                                ? new ClientGroupMemberEvent.Refused(number, failure(refused))
+                                ? new GroupMemberEvent.Refused(number, failure(refused))
                                 : answered.apply(reply)));
     }
 
@@ -140,7 +139,7 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
     }
 
     @Override
-    public void call(ClientGroupMemberEffect.Call effect, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
+    public void call(GroupMemberEffect.Call effect, long timeoutMs, Consumer<GroupMemberEvent> done) {
         long number = effect.number();
         ClassicGroupRequest call = effect.call();
         Caller caller = caller(number, timeoutMs, done);
@@ -167,13 +166,13 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
                 Set<PartitionId> ids = new TreeSet<>();
                 partitions.forEach(partition -> ids.add(SimTopic.partition(partition.partition())));
                 tookAll(sync.generation(), ids);
-                return new ClientGroupMemberEvent.Synced(number, partitions);
+                return new GroupMemberEvent.Synced(number, partitions);
             });
         } else if (call instanceof ClassicGroupRequest.Heartbeat heartbeat) {
             MemberRef self = new MemberRef(heartbeat.memberId(), settings.instanceId(), heartbeat.generation());
             caller.ask(
                     new GroupRequest.Heartbeat(settings.groupId(), self),
-                    reply -> new ClientGroupMemberEvent.Accepted(number));
+                    reply -> new GroupMemberEvent.Accepted(number));
         } else if (call instanceof ClassicGroupRequest.Describe) {
             caller.ask(new GroupRequest.Describe(settings.groupId()), reply -> {
                 List<TopicPartition> partitions = new ArrayList<>();
@@ -182,17 +181,16 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
                         .members()
                         .forEach(member ->
                                 SimSdkKind.assignment(member.assignment()).forEach(partitions::add));
-                return new ClientGroupMemberEvent.Described(number, partitions);
+                return new GroupMemberEvent.Described(number, partitions);
             });
         } else if (call instanceof ClassicGroupRequest.Leave leave) {
             MemberRef self = new MemberRef(leave.memberId(), settings.instanceId(), -1);
             caller.ask(
-                    new GroupRequest.Leave(settings.groupId(), self),
-                    reply -> new ClientGroupMemberEvent.Accepted(number));
+                    new GroupRequest.Leave(settings.groupId(), self), reply -> new GroupMemberEvent.Accepted(number));
         }
     }
 
-    private ClientGroupMemberEvent joined(long number, GroupReply.Joined joined) {
+    private GroupMemberEvent joined(long number, GroupReply.Joined joined) {
         process.mayLoseCoordinator();
         Map<String, MemberSubscription> members = new HashMap<>();
         joined.members().forEach(member -> {
@@ -201,7 +199,7 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
             members.put(
                     member.memberId(), member.instanceId().isEmpty() ? told : told.withInstanceId(member.instanceId()));
         });
-        return new ClientGroupMemberEvent.Joined(
+        return new GroupMemberEvent.Joined(
                 number,
                 joined.generationId(),
                 joined.protocolName(),
@@ -214,8 +212,7 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
     // ---- offsets
 
     @Override
-    public void fetchOffsets(
-            List<TopicId> needed, long timeoutMs, BiConsumer<ClientFetchedGroupOffsets, Failure> done) {
+    public void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<FetchedGroupOffsets, Failure> done) {
         process.send(new GroupRequest.FetchOffsets(settings.groupId()), timeoutMs, reply -> {
             if (reply instanceof Refused refused) {
                 done.accept(null, failure(refused));
@@ -228,9 +225,7 @@ abstract class SimSdkPort implements ClientGroupMemberPort {
                 committedAtMs.put(partition, offset.committedAtMs());
             });
             boolean isIgnored = process.mutation() == GroupMutation.OFFSETS_NOT_FETCHED;
-            done.accept(
-                    isIgnored ? ClientFetchedGroupOffsets.NONE : ClientFetchedGroupOffsets.of(points, committedAtMs),
-                    null);
+            done.accept(isIgnored ? FetchedGroupOffsets.NONE : FetchedGroupOffsets.of(points, committedAtMs), null);
         });
     }
 

@@ -2,10 +2,10 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.core.ClientMetadataSnapshot;
-import io.lograft.client.core.group.ClientGroupMemberCore;
-import io.lograft.client.core.group.ClientGroupMemberEvent;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
+import io.lograft.client.core.group.GroupMemberDriver;
+import io.lograft.client.core.group.GroupMemberEvent;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.group.PollSizer;
 import io.lograft.client.core.group.TopicSubscription;
@@ -30,18 +30,18 @@ final class SimSlowConsumer extends SimSdkPort {
     private final int pollRecordsMax;
     private final PollSizer pollSizer;
     private final ClientMetadataSnapshot view;
-    private final ClientGroupMemberCore member;
+    private final GroupMemberDriver member;
     private final ArrayDeque<ConsumerAssignmentChange> steps = new ArrayDeque<>();
     private final TreeMap<PartitionId, Long> positions = new TreeMap<>();
 
-    private long idleSinceMs = ClientGroupMemberEvent.Tick.POLLING;
+    private long idleSinceMs = GroupMemberEvent.Tick.POLLING;
     private long commitDueMs;
     private boolean isStale;
     private boolean isClosing;
 
     SimSlowConsumer(
             SimProcess process,
-            ClientGroupMemberSettings settings,
+            GroupMemberSettings settings,
             SimBacklog backlog,
             int pollRecordsMax,
             PollSizer pollSizer) {
@@ -50,7 +50,7 @@ final class SimSlowConsumer extends SimSdkPort {
         this.pollRecordsMax = pollRecordsMax;
         this.pollSizer = pollSizer;
         this.view = viewOf(process.partitionCount());
-        this.member = new ClientGroupMemberCore(settings, membership, this);
+        this.member = new GroupMemberDriver(settings, membership, this);
     }
 
     void start() {
@@ -66,7 +66,7 @@ final class SimSlowConsumer extends SimSdkPort {
 
     private void poll() {
         int recordsMax = Math.min(pollRecordsMax, pollSizer.pollStarted(nowMs()));
-        idleSinceMs = ClientGroupMemberEvent.Tick.POLLING;
+        idleSinceMs = GroupMemberEvent.Tick.POLLING;
         if (isStale) {
             member.pollsAgain();
         }

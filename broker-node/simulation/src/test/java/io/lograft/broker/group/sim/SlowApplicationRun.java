@@ -5,7 +5,7 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.client.ConsumerOptions;
-import io.lograft.client.core.group.ClientGroupMemberSettings;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.PollSizer;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +124,7 @@ final class SlowApplicationRun {
 
     private void start() {
         String name = "application-" + ++startedCount;
-        ClientGroupMemberSettings settings = new ClientGroupMemberSettings(
+        GroupMemberSettings settings = new GroupMemberSettings(
                 GROUP,
                 DEFAULTS.groupInstanceId(),
                 name,

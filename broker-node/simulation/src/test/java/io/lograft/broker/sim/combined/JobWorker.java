@@ -5,7 +5,7 @@ import io.lograft.broker.queue.QueueAcquireResult;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class JobWorker {
     private final String member;
     private final CombinedClient client;
     private final PlainProducer producer;
-    private final Map<SimProcess, BrokerQueueWorkerSession> sessions = new HashMap<>();
+    private final Map<SimProcess, WorkerSession> sessions = new HashMap<>();
     private int turn;
 
     JobWorker(CombinedCluster cluster, JobLedger jobs, String member) {
@@ -46,11 +46,11 @@ final class JobWorker {
         });
     }
 
-    private BrokerQueueWorkerSession session(CombinedBroker broker) {
+    private WorkerSession session(CombinedBroker broker) {
         return sessions.computeIfAbsent(
                 broker.process(),
                 absent -> broker.queues()
-                        .open(QueueWork.QUEUE, member, QueueWorkerKind.KAFKA, BrokerQueueWorkerSession.Listener.NONE));
+                        .open(QueueWork.QUEUE, member, QueueWorkerKind.KAFKA, WorkerSession.Listener.NONE));
     }
 
     private void acquire(Incarnation partition) {

@@ -13,8 +13,8 @@ import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
-import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
+import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimCluster;
@@ -93,7 +93,7 @@ public final class SimQueueHost {
         final QueueWorkerKind kind;
         final PartitionId partition;
         private final QueueChecker checker = cluster.queues().orElseThrow().checker();
-        private final BrokerQueueWorkerSession real;
+        private final WorkerSession real;
         private boolean isClosed;
 
         Session(String member, QueueWorkerKind kind, PartitionId partition) {
@@ -104,7 +104,7 @@ public final class SimQueueHost {
                     SimQueues.QUEUE,
                     mutation == Mutation.LEASE_HOLDER_NOT_CHECKED ? "any" : member,
                     mutation == Mutation.KAFKA_WORKER_TAKEN_FOR_NATIVE ? QueueWorkerKind.NATIVE : kind,
-                    BrokerQueueWorkerSession.Listener.NONE);
+                    WorkerSession.Listener.NONE);
         }
 
         CompletableFuture<List<PartitionId>> awaitWork(long waitMs) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Traces the steps of one leader's {@link RemoteLogStateMachine}, and plants the deliberate mistakes of uploads at its
+ * Traces the steps of one leader's {@link RemoteLogCore}, and plants the deliberate mistakes of uploads at its
  * edges.
  */
 final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> {
