@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the features against the manual's table of versions. Rewrite the table with {@code -Dlograft.rewrite=true}. */
 final class FeatureTest {
-    private static final Path PAGE = Path.of("../docs/operations/metadata-versions.md");
+    private static final Path PAGE = Path.of("../docs/reference/metadata-versions.md");
     private static final String HEADING = """
             | Lograft version | metadata version | features that need this metadata version |
             |---|---|---|
             | 0.1.0 | 1 | everything that a cluster needs to run |
             """;
     private static final Map<Integer, String> RELEASES =
-            Map.of(4, "0.2.0", 5, "0.3.0", 6, "0.4.0", 7, "0.5.0", 8, "0.6.0");
+            Map.of(4, "0.2.0", 5, "0.3.0", 6, "0.4.0", 7, "0.5.0", 8, "0.6.0", 9, "0.7.0");
 
     @Test
     void theManualListsEachFeatureUnderItsVersion() throws IOException {
