@@ -7,8 +7,11 @@
  * immutable view that each change publishes with one volatile write. The only work that leaves the loop is a
  * {@link io.lograft.broker.log.PartitionFlushRound}, which forces files on a flush thread.
  *
- * <p>Only the {@code .log} files are truth; every other file can be lost and is rebuilt, except the partition's own
- * {@code partition.metadata}. Layouts: {@code docs/internals/format/segment.md}. Uses {@code log.io}, {@code
- * log.state}, {@code log.cache}, {@code model} and {@code record}.
+ * <p>The {@code .log} files are the source of truth. Indexes, snapshots and the epoch history can be rebuilt from them.
+ * Two files cannot: {@code partition.metadata} is restored from the directory's inventory, and {@code
+ * compaction-checkpoint} has a copy. {@code docs/internals/format/segment.md} describes all files.
+ *
+ * <p>Uses {@code log.io}, {@code log.state}, {@code log.cache}, {@code log.config}, {@code log.compact}, {@code
+ * log.damage}, {@code log.journal}, {@code log.retention}, {@code budget}, {@code model} and {@code record}.
  */
 package io.lograft.broker.log;
