@@ -60,6 +60,9 @@ import org.slf4j.LoggerFactory;
  * MetadataCommandReply reply = quorum.submit(new MetadataCommand.NoOp()).join();
  * }</pre>
  *
+ * <p>A start loads the newest snapshot, and replays the entries after it. By default a snapshot follows after 20,000
+ * entries. Two snapshots stay, and the log before the newer one is purged.
+ *
  * <p>Thread-safe. Only {@link #start} and {@link #close} block.
  */
 public final class MetadataQuorum implements AutoCloseable {

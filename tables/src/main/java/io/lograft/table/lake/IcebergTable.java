@@ -42,6 +42,9 @@ import org.apache.iceberg.util.SnapshotUtil;
  * <p>Each commit stores the position twice. The copy in the Iceberg snapshot is rolled back together with the table.
  * The copy in the table properties survives if another program rewrites the files, and expires all snapshots that
  * Lograft wrote.
+ *
+ * <p>A commit's cost follows the new records and the retained snapshots. By default, 512 KiB of snapshots stay, or
+ * those of the last hour.
  */
 public final class IcebergTable {
     static final String POSITION = "lograft.position";

@@ -9,6 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Periodically triggers a sample for the broker's metrics history. Each sample is taken on a virtual thread. Owned by:
  * the metadata loop.
+ *
+ * <p>The history holds at most 3,000 series of an hour each.
  */
 final class MetricsHistorySampler {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsHistorySampler.class);

@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * Runs the controller role on a voter. It holds the brokers' sessions, fences brokers as {@link BrokerLivenessTracker}
  * decides, and pushes every metadata change to all sessions. Sessions are refused while this voter is not the
  * controller. Owned by: controller loop, except for the listener methods, which only post to it.
+ *
+ * <p>Each voter keeps the metadata loaded, so a new controller only applies the entries that it still lacks.
  */
 final class ControllerRuntime implements MetadataCommitListener {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerRuntime.class);

@@ -13,6 +13,9 @@ import java.util.Optional;
 /**
  * Loads a coordinator's state by replaying the committed records of one partition of its internal topic, up to an end
  * offset. Owned by: the coordinator's event loop for that partition.
+ *
+ * <p>These logs roll early, and are compacted first. So a load reads about twice the live state, the newest segment,
+ * and the tombstones of the last {@code delete.retention.ms}.
  */
 final class CoordinatorLogReader {
     private static final int STEP_BYTES = 1 << 20;

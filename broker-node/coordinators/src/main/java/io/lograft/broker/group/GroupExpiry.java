@@ -17,6 +17,8 @@ import java.util.SortedMap;
 /**
  * Removes groups and committed offsets that were unused for their retention time. An instance serves one group
  * coordinator shard (a partition of {@code __consumer_offsets}). Owned by: the shard's loop.
+ *
+ * <p>A check visits the live groups and offsets, which {@code max.group.state.bytes} bounds.
  */
 final class GroupExpiry {
     private static final long EXPIRY_EVERY_MS = 60_000;

@@ -27,6 +27,8 @@ import java.util.function.Consumer;
  *
  * <p>The next transaction may begin while markers are pending. Owned by: the coordinator's event loop for that
  * partition.
+ *
+ * <p>An index orders the deadlines, so a tick visits only the ids that are due.
  */
 public final class TransactionShard {
     /** After loading, an open transaction has at least this long: its producer could not end it meanwhile. */

@@ -30,6 +30,9 @@ import java.util.List;
  * index of aborts.
  *
  * <p>Memory: the offset map, a write buffer, two read buffers, one batch with its records, and the aborted transactions.
+ *
+ * <p>An erasure of expired records rewrites the rest of their segment. A record is rewritten about 16 times at most in
+ * its retention time.
  */
 public final class Compaction {
     /**

@@ -8,7 +8,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates, opens, renames and deletes a segment's log file and two index files, regardless of their content. */
+/**
+ * Creates, opens, renames and deletes a segment's log file and two index files, regardless of their content.
+ *
+ * <p>A closed segment releases its files until their next use, so a long retention costs little memory.
+ */
 final class SegmentFiles implements ReleasableLogFile.Location {
     private static final List<String> KINDS =
             List.of(PartitionFiles.LOG_SUFFIX, PartitionFiles.INDEX_SUFFIX, PartitionFiles.TIME_INDEX_SUFFIX);

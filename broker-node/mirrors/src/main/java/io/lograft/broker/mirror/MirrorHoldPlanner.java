@@ -28,6 +28,8 @@ import java.util.stream.LongStream;
  * <p>The copy follows the log start that the source had before the copied offsets were read. Holding at the lowest
  * offset instead would miss a group that has not committed yet. The holds are in the metadata, because each replica
  * compacts by itself, and because they outlast a failover.
+ *
+ * <p>A hold has at most eight gaps. It is stored after a deletion, and otherwise at most every five minutes by default.
  */
 public final class MirrorHoldPlanner {
     /** Offsets move all the time. To spare the metadata log, the holds follow them only this often within the delay. */

@@ -28,6 +28,8 @@ import java.util.function.Supplier;
  * Makes this broker's part of the cluster's health snapshot: what fails, waits or falls behind here, and for how long. It
  * judges nothing, and waits for no other thread, because a blocked thread is among the things that it must report.
  * Thread-safe.
+ *
+ * <p>It reports at most 100 observations of each kind, and a replica remembers 16 failing flows of each kind.
  */
 public final class BrokerHealthObserver {
     private static final int DAMAGED_REPLICAS_MAX = 100;

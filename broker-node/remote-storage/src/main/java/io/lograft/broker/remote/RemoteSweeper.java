@@ -18,6 +18,9 @@ import java.util.Optional;
  * can be deleted, unless a successor wrote it. A pointer that is set from outside and a rebuilt manifest break this
  * rule, and {@link #cancel} the step.
  *
+ * <p>A daily sweep visits all keys of the partition, so it is paced. A step holds 1,000 keys, and a broker runs two
+ * steps at a time, with 23 requests a second.
+ *
  * <p>Owned by: its {@link RemoteLogCore}.
  */
 final class RemoteSweeper {

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * Scrubs one log directory: verifies its replicas in the background, and reports damage to the {@link LogDirectoryRepairer}.
  * {@link ScrubCore} chooses the steps; this class executes them, pauses between them, and stores the progress. Owned by: the
  * directory's scrub thread, except for the public methods.
+ *
+ * <p>A pass reads all local records, paced by {@code log.scrub.bytes.per.second}. A step reads about 1 MiB, and a
+ * restart continues the pass.
  */
 public final class LogDirectoryScrubber {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectoryScrubber.class);

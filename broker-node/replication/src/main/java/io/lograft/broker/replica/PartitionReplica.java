@@ -43,6 +43,9 @@ import java.util.Optional;
  *   idle ◀──no leader, or not ours──▶ follower ◀──metadata──▶ leader        (a new LeaderRole for each leader epoch)
  *     └───────────────────────────────┴──storage failed, invariant broken──┴──▶ failed (permanently)
  * </pre>
+ *
+ * <p>A follower keeps the producers' state up to date, so a new leader loads nothing. After a truncation, that state is
+ * replayed from the last snapshot.
  */
 public final class PartitionReplica {
     private final ReadOnlyReplicaLog log;

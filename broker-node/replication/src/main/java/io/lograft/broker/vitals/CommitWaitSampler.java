@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  * loop looks at the leaders whose commits wait. If the timer itself is late, as after a slow write or a pause, then the
  * commits have waited for this broker.
  *
+ * <p>It keeps the last 10 seconds.
+ *
  * <p>Owned by: metadata loop, except for {@link #sample} and its two times.
  */
 final class CommitWaitSampler {

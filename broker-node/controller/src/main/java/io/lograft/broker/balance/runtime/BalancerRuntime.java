@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * Runs the balancer, which moves replicas automatically, while this broker is the controller. Each round collects the
  * live brokers' disk reports, plans moves, and carries out the plan. Owned by: balancer loop, except for the public
  * methods, which any thread may call.
+ *
+ * <p>A round visits all replicas, so the pause after a slow round is longer.
  */
 public final class BalancerRuntime {
     static final long TICK_MS = 1_000;

@@ -13,6 +13,8 @@ import java.util.OptionalLong;
  * <p>When a delete horizon passes, the replica asks the others how far they are compacted. If a compaction then has to keep
  * tombstones, it asks them to compact that far. A replica is ignored once it has been silent for {@code delete.retention.ms}, or
  * has made no progress for that long and for an hour. Pure, and not thread-safe. Times are those of the wall clock.
+ *
+ * <p>The requests to a replica that is behind slow down to one a minute.
  */
 public final class TombstoneHold {
     private static final Backoff REQUESTS = new Backoff(1_000, 60_000);

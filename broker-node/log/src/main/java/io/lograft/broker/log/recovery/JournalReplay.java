@@ -20,6 +20,8 @@ import java.util.OptionalLong;
 /**
  * Brings a log's batches from the write-ahead journal back into their segment. It first shows them to the survey, which
  * changes no file. The replay may be interrupted and repeated at any point until {@link #finish}. Used by one thread.
+ *
+ * <p>Its cost follows the journal's contents, which {@code log.journal.bytes} bounds.
  */
 final class JournalReplay implements SegmentSurveyor.Overlay {
 

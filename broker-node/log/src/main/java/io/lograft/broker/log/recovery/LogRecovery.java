@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * <p>Damage to flushed or committed records becomes a damaged range of the opened log. Other damage ends the log. A log
  * does not open if damage hides where it ends, or where a leader epoch begins. Its files then stay as they are, and its
  * replica counts as lost, and must not lead (P6).
+ *
+ * <p>After a clean stop it reads no records. After a crash it reads those since the last snapshot below the recovery
+ * point. A snapshot follows every 4 to 64 MiB, or more with very many producers.
  */
 public final class LogRecovery {
 

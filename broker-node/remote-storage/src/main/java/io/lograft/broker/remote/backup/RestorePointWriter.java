@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * in remote storage. It runs one {@link RestorePointBuilder} at a time, and only on the broker that does the
  * cluster-wide tasks. Owned by: the loop of {@code BackupContext}, except for {@link #status} and {@link #takeNow},
  * which any thread may call.
+ *
+ * <p>Three points stay. The groups' offsets are read in pages, and a shard of the queues' store lists at most 65,536
+ * unfinished records.
  */
 public final class RestorePointWriter implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePointWriter.class);

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * <p>Pages of pages keep a manifest small. Small objects are not merged for that, because merging would rewrite records
  * and delete their only copy.
  *
+ * <p>A manifest has at most 256 entries of each level, which bounds the cost of an upload and of a failover.
+ *
  * @param generation the manifest's version number. If the manifest is committed to the cluster metadata, the metadata
  *     record has the same number
  * @param tombstonesNeededFrom used when a compacted log is backed up: only tombstones at or above this offset can

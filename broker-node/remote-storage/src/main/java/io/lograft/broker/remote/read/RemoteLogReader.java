@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads a tiered partition for consumers: local batches at once, and older ones after downloading them from remote
  * storage. Thread-safe.
+ *
+ * <p>It reads ahead by up to 64 objects, within {@code remote.storage.cache.bytes}.
  */
 public final class RemoteLogReader implements FetchBatchSource {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteLogReader.class);

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * restore. These are the former clusters' backups, and objects whose records this cluster has since deleted or uploaded
  * again. No partition's manifest can reference such an object again, so partition leaders need not be involved. Owned
  * by: the loop of its {@code RestoreContext}.
+ *
+ * <p>It holds 1,000 keys, sends one request at a time, and pauses after each listing or partition.
  */
 public final class FormerClusterObjectCleaner implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(FormerClusterObjectCleaner.class);

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
  * Verifies the old objects that a cluster's restore has not looked at, while the cluster serves. Each run is one
  * {@link InheritedObjectScope}, with a pause before the next. The progress is stored after each partition, so another
  * broker repeats at most one. Owned by: its current run, of which there is one at a time.
+ *
+ * <p>It sends one request at a time, and a run ends after 10,000 objects.
  */
 public final class RestoreVerificationTask implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreVerificationTask.class);

@@ -25,6 +25,8 @@ import java.util.function.Predicate;
  * <p>{@link RemoteObjectChain} decides which objects count.
  *
  * <p>It holds one listing for each cluster, and one entry for each page. An instance runs one search, on one thread at a time.
+ *
+ * <p>It reads all keys and pages of the partition, so a broker runs only two rebuilds at a time.
  */
 final class LostManifestRebuilder {
     /** How many objects are opened for one step. Only failed uploads lie between the right ones. */

@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * Batches the flushes of all partitions in a log directory into shared fsyncs of its write-ahead journal (group
  * commit). While one journal block is being fsynced, new flush requests collect for the next block. Each partition loop
  * submits its requests together, and gets their results together. Thread-safe.
+ *
+ * <p>Freeing the journal flushes only the logs with batches in it, which {@code log.journal.bytes} bounds.
  */
 public final class JournalFlushBatcher {
 

@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
  * Searches a replica's files, on a disk thread, for expired records that newer records of their segment keep alive. A
  * leader learns how far to advance the log start. Every replica learns when to erase the bytes below it. Owned by:
  * partition loop.
+ *
+ * <p>A search stops at the first record that stays, so its cost follows the records that have expired.
  */
 final class OverdueRecordFinder {
     private static final Logger LOG = LoggerFactory.getLogger(OverdueRecordFinder.class);

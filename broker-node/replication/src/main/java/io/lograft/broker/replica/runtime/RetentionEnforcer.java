@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  * Advances the log start offset of a partition that this broker leads when {@link RetentionPolicy} finds expired
  * segments, or {@link OverdueRecordFinder} expired records within one. Followers get the new offset from their leader, and {@link SegmentDeleter} deletes the files. Owned by:
  * partition loop.
+ *
+ * <p>A check visits the retained segments, and reads no file itself.
  */
 final class RetentionEnforcer {
     private final ReplicaContext partition;

@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
  * Deletes the files of segments that retention or compaction has removed from a log. Deletions run on the thread pool
  * for log flushes. Each log deletes only one segment at a time, to leave threads free for flushing. Owned by: partition
  * loop.
+ *
+ * <p>A segment's indexes and snapshots are deleted with it.
  */
 final class SegmentDeleter {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentDeleter.class);

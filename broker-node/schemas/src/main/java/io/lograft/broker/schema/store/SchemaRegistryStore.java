@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An elected writer would need a second election, and would give an id twice if two brokers thought that they had
  * won it.
+ *
+ * <p>A start reads all schemas and versions, including deleted ones. The topic is compacted, in segments of 16 MiB.
  */
 public final class SchemaRegistryStore {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaRegistryStore.class);
