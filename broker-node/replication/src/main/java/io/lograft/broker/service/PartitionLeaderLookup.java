@@ -19,6 +19,11 @@ public interface PartitionLeaderLookup {
         return notLeaderError(partition).leaderEpoch();
     }
 
+    /** Returns true if the partition is known to have another leader than this broker. It is asked for each batch. */
+    default boolean isLedByOther(PartitionId partition, BrokerId broker) {
+        return false;
+    }
+
     /** The rack of a broker; empty for none. */
     default String rack(BrokerId broker) {
         return "";

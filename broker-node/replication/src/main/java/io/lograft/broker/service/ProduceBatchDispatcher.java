@@ -171,7 +171,7 @@ public final class ProduceBatchDispatcher {
     /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
     public void accept(Batch batch, Optional<Caller> sender, Reply reply) {
         Optional<ReplicaRuntime> found = partitions.find(batch.partition());
-        if (found.isEmpty()) {
+        if (found.isEmpty() || hasLostLeadership(found.get())) {
             retryDetector.refusedUnread(batch.partition());
             PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(batch.partition());
             reply.complete(
@@ -219,6 +219,14 @@ public final class ProduceBatchDispatcher {
             partition.countRefusal(ErrorCode.BUSY);
             refuse(arrival.reply(), ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
         }
+    }
+
+    /**
+     * Returns true if the metadata has another leader, and the replica has not applied that yet. If its thread is blocked
+     * it never will, and the batch would hold up the client's connection until that times out.
+     */
+    private boolean hasLostLeadership(ReplicaRuntime replica) {
+        return replica.view().isLeader() && leaderLookup.isLedByOther(replica.id(), replica.broker());
     }
 
     /** Counts the batch as waiting at its partition until the returned reply is given. */

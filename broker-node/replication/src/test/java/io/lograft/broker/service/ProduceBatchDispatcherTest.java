@@ -12,6 +12,9 @@ import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.SchemaViolations;
 import io.lograft.broker.validation.TopicSchemaValidationRules;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -41,6 +44,7 @@ class ProduceBatchDispatcherTest {
     private final Set<String> known = new HashSet<>(List.of("old"));
     private final List<CompletableFuture<Void>> reads = new ArrayList<>();
     private final List<String> outcomes = new ArrayList<>();
+    private BrokerId leader = FuzzedBroker.SELF;
     private int checkCount;
     private int faultCount;
 
@@ -72,15 +76,21 @@ class ProduceBatchDispatcherTest {
 
     private ProduceBatchDispatcher intakeOn(EventLoopGroup codecLoops) {
         return new ProduceBatchDispatcher(
-                new ProduceBatchDispatcher.Environment(
-                        broker.registry(),
-                        partition -> {
-                            throw new AssertionError(partition + " is led here");
-                        },
-                        codecLoops,
-                        () -> schemas),
+                new ProduceBatchDispatcher.Environment(broker.registry(), new Metadata(), codecLoops, () -> schemas),
                 0,
                 () -> {});
+    }
+
+    private final class Metadata implements PartitionLeaderLookup {
+        @Override
+        public NotLeaderError notLeaderError(PartitionId partition) {
+            return new NotLeaderError(ErrorCode.NOT_LEADER, "it is led by " + leader, Optional.of(leader), 4);
+        }
+
+        @Override
+        public boolean isLedByOther(PartitionId partition, BrokerId asking) {
+            return !leader.equals(asking);
+        }
     }
 
     @AfterEach
@@ -94,6 +104,15 @@ class ProduceBatchDispatcherTest {
 
         assertThat(outcomes).containsExactly("new at 4");
         assertThat(checkCount).isZero();
+    }
+
+    @Test
+    void aFormerLeaderRefusesABatchAlthoughItsThreadHasNotAppliedTheChange() {
+        leader = FuzzedBroker.OTHER;
+
+        send("late");
+
+        assertThat(outcomes).containsExactly("late NOT_LEADER");
     }
 
     @Test

@@ -78,6 +78,15 @@ public final class MetadataImageLookup implements BrokerClusterView {
     }
 
     @Override
+    public boolean isLedByOther(PartitionId id, BrokerId broker) {
+        return image.get()
+                .topic(id.topic())
+                .flatMap(topic -> topic.partition(id.partition()))
+                .filter(known -> known.hasLeader() && known.leader() != broker.value())
+                .isPresent();
+    }
+
+    @Override
     public String rack(BrokerId broker) {
         return image.get().rack(broker);
     }
