@@ -47,7 +47,7 @@ storage:
   # Default: the cluster's default class.
   className: ""
 
-# A bucket for tiered topics. docs/operations/remote-storage.md says which rights it needs.
+# A bucket for tiered topics. docs/reference/object-stores.md says which rights it needs.
 remoteStorage:
   # Such as s3://history/lograft or azure://acme/history/lograft. Default: no remote storage.
   url: ""

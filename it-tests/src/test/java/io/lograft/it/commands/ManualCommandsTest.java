@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ManualCommandsTest {
     private static final String QUICKSTART = "docs/start/quickstart.md";
-    private static final String SECURITY = "docs/operations/security.md";
+    private static final List<String> SECURE = List.of("docs/operations/security.md", "docs/operations/users.md");
     /** These pages destroy data and restore it. */
     private static final List<String> RECOVERY = List.of(
             "docs/operations/disks.md", "docs/operations/metadata-recovery.md", "docs/operations/file-copies.md");
@@ -75,7 +75,10 @@ class ManualCommandsTest {
         followUpToTheStop(quickstart);
 
         List<String> pages = otherPages();
-        assertThat(pages).contains("docs/operations/upgrade.md").endsWith(SECURITY);
+        assertThat(pages)
+                .contains("docs/operations/upgrade.md")
+                .containsSequence(SECURE)
+                .endsWith(SECURE.getLast());
         for (String page : pages) {
             follow(page);
         }
@@ -97,7 +100,7 @@ class ManualCommandsTest {
         }
     }
 
-    /** The security page is last, because it makes the cluster require certificates. */
+    /** The security page makes the cluster require certificates, so only the page for users follows it. */
     private static List<String> otherPages() throws IOException {
         List<String> pages = new ArrayList<>();
         for (String folder : List.of("docs/start", "docs/operations")) {
@@ -107,7 +110,7 @@ class ManualCommandsTest {
                         .forEach(pages::add);
             }
         }
-        pages.sort(Comparator.<String, Boolean>comparing(SECURITY::equals).thenComparing(Object::toString));
+        pages.sort(Comparator.<String>comparingInt(SECURE::indexOf).thenComparing(Object::toString));
         return pages;
     }
 }

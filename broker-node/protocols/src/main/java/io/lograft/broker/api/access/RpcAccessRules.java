@@ -68,8 +68,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The table of the permissions and quotas of all gRPC methods, as documented in {@code docs/operations/security.md}. A
- * method without a rule is denied.
+ * The table of the permissions and quotas of all gRPC methods, as documented in
+ * {@code docs/reference/access-control.md}. A method without a rule is denied.
  */
 final class RpcAccessRules {
     private static final Map<String, RpcAccessRule<?, ?>> RULES = new HashMap<>();

@@ -90,8 +90,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks the ACLs that one Kafka request needs, as documented in {@code docs/operations/security.md}. A request type
- * without a rule is denied.
+ * Checks the ACLs that one Kafka request needs, as documented in {@code docs/reference/access-control.md}. A request
+ * type without a rule is denied.
  */
 public record KafkaRequestAuthorizer(KafkaRequestContext call) {
     /**
