@@ -2,7 +2,7 @@ package io.lograft.client;
 
 /**
  * A memory budget for a consumer's fetched and decompressed batches. It is meant for a process that runs consumers on
- * behalf of clients, as a broker does for gRPC clients that use no SDK.
+ * behalf of clients, as a broker does for its simple API.
  *
  * <p>If the budget refuses memory for a batch, the consumer drops what it has fetched from that batch's partition, and
  * fetches the data again in its next poll. Each poll releases the memory of the previous poll's records. When the

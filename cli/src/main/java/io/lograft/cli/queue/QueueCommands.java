@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code queue …}: the CLI commands that create, inspect and consume queues (share groups). */
+/** {@code queue …}: the CLI commands that create, inspect and consume queues. */
 @Command(
         name = "queue",
         description = "Create, inspect and work on queues, whose records are acknowledged one by one.",

@@ -3,7 +3,7 @@ package io.lograft.cli.remote;
 import io.lograft.cli.ParentOnlyCommand;
 import picocli.CommandLine.Command;
 
-/** {@code storage …}: the CLI commands that show, test and verify remote (tiered) storage. */
+/** {@code storage …}: the CLI commands that show, test and verify remote storage. */
 @Command(
         name = "storage",
         description = "Show, test and verify the remote storage of tiered topics.",

@@ -18,10 +18,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the dead-letter topic of a queue (share group), and extracts the original partition and offset of each failed
- * record. The SDK needs these to have the records delivered again (a redrive). The reader commits its position in the
- * consumer group {@code QUEUE.redrive}, so each dead letter is read once. Dead letters of other queues in the same
- * topic are skipped.
+ * Reads the dead-letter topic of a queue, and extracts the original partition and offset of each failed record. The SDK
+ * needs these to have the records delivered again (a redrive). The reader commits its position in the consumer group
+ * {@code QUEUE.redrive}, so each dead letter is read once. Dead letters of other queues in the same topic are skipped.
  */
 final class DeadLetterSourceOffsetReader {
     private static final String HEADER = "__dlq.errors.";

@@ -110,8 +110,8 @@ public final class Delivery {
     }
 
     /**
-     * Returns true once this record's lease (acquisition lock) is known to have ended without a confirmed
-     * acknowledgement, retry, rejection or release. A long-running handler can then stop early.
+     * Returns true once this record's lease is known to have ended without a confirmed acknowledgement, retry,
+     * rejection or release. A long-running handler can then stop early.
      */
     public boolean isLost() {
         return leased.ended().isCompletedExceptionally();

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * What a consumer does with a record that it received from a queue: acknowledge, retry, reject or release it, or renew
- * its lease (acquisition lock).
+ * its lease.
  *
  * <pre>{@code
  * cluster.queues().settle("billing", receipt, DeliveryOutcome.reject("no such customer"));

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The SDK threads that run the application's handler for {@link QueueConsumer#process}. Each takes a record from the
- * queue (share group), calls the handler, and reports the outcome to the broker.
+ * queue, calls the handler, and reports the outcome to the broker.
  */
 final class QueueConsumerHandlerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(QueueConsumerHandlerThreads.class);

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Describes a queue (share group): its settings, its workers (members) and the progress of its partitions.
+ * Describes a queue: its settings, its workers (members) and the progress of its partitions.
  *
  * <pre>{@code
  * QueueDescription queue = cluster.queues().describe("billing");

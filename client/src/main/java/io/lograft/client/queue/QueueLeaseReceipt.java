@@ -5,8 +5,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 
 /**
- * A text token that identifies a worker's lease (acquisition lock) on a queue record. With it, any client can
- * acknowledge, retry, reject or release the record.
+ * A text token that identifies a worker's lease on a queue record. With it, any client can acknowledge, retry, reject
+ * or release the record.
  */
 record QueueLeaseReceipt(String member, TopicPartition partition, long offset, long retentionMs) {
     private static final int FIELD_COUNT = 5;

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue;
 
 /**
- * Limits how many records and bytes a consumer of a queue (share group) may acquire from one partition in a
+ * Limits how many records and bytes a consumer of a queue may acquire from one partition in a
  * {@link QueueAcquireRequest}.
  *
  * @param isFirst true if the response is still empty, so that a batch larger than {@code bytesMax} may go into it

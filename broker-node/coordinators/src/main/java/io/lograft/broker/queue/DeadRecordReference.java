@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Points to a queue (share group) record that failed and was copied to the dead-letter topic. The reference is used to
- * deliver the original record to the queue's consumers again (a redrive).
+ * Points to a queue record that failed and was copied to the dead-letter topic. The reference is used to deliver the
+ * original record to the queue's consumers again (a redrive).
  *
  * @param fingerprint the data for checking that the offset still holds the same record; empty if a client has given
  *     only the offset, as version 0.3.0 of the SDK does

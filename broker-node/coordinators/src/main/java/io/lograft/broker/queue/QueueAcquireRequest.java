@@ -4,7 +4,7 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * A consumer's request to acquire records from a queue (share group). The limits apply to all partitions together.
+ * A consumer's request to acquire records from a queue. The limits apply to all partitions together.
  *
  * @param bytesMax the maximum size of the batches, unless the first one alone is larger
  * @param isStrict false if the last batch may be acquired whole, beyond {@code recordsMax}

@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The result of a {@link QueuePartitionAdminOperation} on one partition of a queue (share group).
+ * The result of a {@link QueuePartitionAdminOperation} on one partition of a queue.
  *
  * @param status the partition's status after the command
  * @param blockingRecords for {@code Explain}: up to 20 unfinished records, starting with those that hold up the most

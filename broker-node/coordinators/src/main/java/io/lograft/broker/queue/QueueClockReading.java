@@ -1,8 +1,7 @@
 package io.lograft.broker.queue;
 
 /**
- * The current monotonic and wall-clock time, as passed to the state machine of a queue (share group), which reads no
- * clock itself.
+ * The current monotonic and wall-clock time, as passed to the state machine of a queue, which reads no clock itself.
  *
  * @param nowMs monotonic time, for record leases (acquisition locks)
  * @param wallMs time since the Unix epoch, for the due times of records, which must survive a leader change

@@ -3,7 +3,7 @@ package io.lograft.broker.queue;
 import io.lograft.model.Backoff;
 
 /**
- * The settings by which each partition of a queue (share group) delivers, retries and dead-letters its records.
+ * The settings by which each partition of a queue delivers, retries and dead-letters its records.
  *
  * @param leasesMax how many records of a partition the consumers may hold (lease) at a time
  * @param openMax how many unfinished records and keys a partition keeps in memory

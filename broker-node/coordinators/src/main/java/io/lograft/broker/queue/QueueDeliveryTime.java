@@ -7,9 +7,9 @@ import java.time.OffsetDateTime;
 import java.util.regex.Pattern;
 
 /**
- * The parsed record header {@code lograft-deliver-at}, which delays a record's delivery from a queue (share group). A
- * numeric timestamp may be in seconds, milliseconds, microseconds or nanoseconds. The unit that gives a year from 2001
- * to 2286 is chosen, or milliseconds if none does.
+ * The parsed record header {@code lograft-deliver-at}, which delays a record's delivery from a queue. A numeric
+ * timestamp may be in seconds, milliseconds, microseconds or nanoseconds. The unit that gives a year from 2001 to 2286
+ * is chosen, or milliseconds if none does.
  *
  * <p>Successive leaders of a partition must parse a header alike, even if they run different Lograft versions. So any
  * new format must be enabled by a new flag in {@link QueueScanSettings}. Does no I/O.

@@ -4,8 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The records of one partition that a queue (share group) has leased to, that is, locked for, one worker (consumer) in
- * one call.
+ * The records of one partition that a queue has leased to, that is, locked for, one worker (consumer) in one call.
  *
  * @param isSuspect true if processing these records has failed often, so no other record should be delivered with them
  * @param wantsIdleWorker true if the partition's next record may be crashing workers, and so waits for a worker that

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An administrative operation on one partition of a queue (share group), such as describe, reset or delete. It comes
- * from an operator or the group coordinator, and returns the partition's status.
+ * An administrative operation on one partition of a queue, such as describe, reset or delete. It comes from an operator
+ * or the group coordinator, and returns the partition's status.
  */
 public sealed interface QueuePartitionAdminOperation {
 

@@ -1,8 +1,7 @@
 package io.lograft.broker.queue;
 
 /**
- * The progress of a queue (share group) on one partition: its offsets, and the number of records in each delivery
- * state.
+ * The progress of a queue on one partition: its offsets, and the number of records in each delivery state.
  *
  * @param startOffset the offset below which every record is finished; -1 if the queue has not started on this partition
  * @param endOffset the end of the log, as seen with the queue's isolation level

@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The broker's view of a record batch that it delivers to a queue (share group). It gives each record's offset, key
- * hash and due time (the earliest time at which a delayed record may be delivered). Control batches and aborted batches
- * count as empty.
+ * The broker's view of a record batch that it delivers to a queue. It gives each record's offset, key hash and due time
+ * (the earliest time at which a delayed record may be delivered). Control batches and aborted batches count as empty.
  *
  * <p>The records are decoded only if the batch header is not enough. A due time is parsed from a record header, so the
  * records are decoded again if the accepted time formats change.

@@ -3,8 +3,8 @@ package io.lograft.broker.queue;
 import io.lograft.model.Isolation;
 
 /**
- * The settings of a queue (share group) that affect how it scans the log for records to deliver: per-key ordering,
- * delayed delivery and isolation level. Rereading an offset range must use the same settings as its first scan.
+ * The settings of a queue that affect how it scans the log for records to deliver: per-key ordering, delayed delivery
+ * and isolation level. Rereading an offset range must use the same settings as its first scan.
  *
  * @param readsAnyTime true if a record's delivery time header may have any supported format; false if it must be whole
  *     milliseconds, as in Lograft 0.3.0

@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The result of a queue worker's settlements (a share consumer's acknowledgements) for one partition.
+ * The result of a queue worker's settlements for one partition.
  *
  * @param error NONE once the settlements are stored. After REQUEST_TIMED_OUT or NOT_LEADER they may or may not have
  *     been applied

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue;
 
 /**
- * A queue worker's (share consumer's) acknowledgement for an inclusive range of offsets. It accepts, retries or rejects
- * the records, renews the worker's lock on them, or gives them back without counting a delivery attempt.
+ * A queue worker's acknowledgement for an inclusive range of offsets. It accepts, retries or rejects the records,
+ * renews the worker's lock on them, or gives them back without counting a delivery attempt.
  *
  * @param pauseMs the backoff before a retry; {@link #BY_POLICY} for the queue's configured backoff
  * @param reason the text to attach to a record that this acknowledgement sends to the dead-letter topic; may be empty

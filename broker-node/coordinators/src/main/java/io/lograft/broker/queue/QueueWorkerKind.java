@@ -1,8 +1,8 @@
 package io.lograft.broker.queue;
 
 /**
- * Whether a member of a queue (share group) is a Kafka share consumer or a native Lograft client. The two kinds fetch
- * and acknowledge records differently.
+ * Whether a member of a queue is a Kafka share consumer or a native Lograft client. The two kinds fetch and acknowledge
+ * records differently.
  */
 public enum QueueWorkerKind {
     /** Gets one record of a key at a time. Its settlements for a partition count all or not at all. */

@@ -1,9 +1,9 @@
 package io.lograft.broker.queue;
 
 /**
- * Whether a queue worker (share consumer) would process the next record alone or alongside other records. Leaders use
- * this to isolate a record that may be crashing workers. The worker has to report the value itself, because it may hold
- * records from several leaders.
+ * Whether a queue worker would process the next record alone or alongside other records. Leaders use this to isolate a
+ * record that may be crashing workers. The worker has to report the value itself, because it may hold records from
+ * several leaders.
  *
  * <p>The delivery to be isolated is called a <i>lone attempt</i>: the last allowed delivery of a record whose worker
  * was lost during the previous delivery.

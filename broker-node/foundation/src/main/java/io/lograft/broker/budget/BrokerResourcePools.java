@@ -11,8 +11,7 @@ package io.lograft.broker.budget;
  * @param responses bytes of gRPC responses that their clients have not read yet
  * @param metadataWatches open {@code WatchMetadata} streams
  * @param queuedRequests bytes of decoded requests that await their response, except requests on produce streams
- * @param reading bytes of batches fetched or decompressed for the web console and for the simple API (the gRPC API for
- *     clients without an SDK)
+ * @param reading bytes of batches fetched or decompressed for the web console and for the simple API
  * @param httpResponses bytes of metrics and console pages that their clients have not read yet
  * @param relayedResponses response bytes that can pile up when this broker forwards a client's stream to another
  *     broker, and the client stops reading

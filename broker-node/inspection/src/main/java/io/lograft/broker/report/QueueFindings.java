@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Diagnoses why records of a queue (share group) have not been processed yet, and advises the operator what to do.
- * Pure.
- */
+/** Diagnoses why records of a queue have not been processed yet, and advises the operator what to do. Pure. */
 public final class QueueFindings {
     private static final int RECORDS_MAX = 5;
 

@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the consumer group and topic commands from mishandling queues (share groups). It filters queues out of group
- * lists, rejects a queue's name in consumer group commands, and warns if adding partitions would break a queue's
- * per-key order.
+ * Keeps the consumer group and topic commands from mishandling queues. It filters queues out of group lists, rejects a
+ * queue's name in consumer group commands, and warns if adding partitions would break a queue's per-key order.
  */
 public final class ShareGroupAdminMisuseChecker {
     private static final String KIND = "share";

@@ -24,10 +24,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The settings and start offsets that a mirror copies from a queue (share group) in the source cluster to the local
- * queue. {@link MirrorOffsetBarrier} delays each start offset until the records that the source had at that time are
- * mirrored. Until a partition's start offset is first copied, the local queue starts at the partition's first record.
- * So a failover can redeliver records, but skips none. Does no I/O.
+ * The settings and start offsets that a mirror copies from a queue in the source cluster to the local queue.
+ * {@link MirrorOffsetBarrier} delays each start offset until the records that the source had at that time are mirrored.
+ * Until a partition's start offset is first copied, the local queue starts at the partition's first record. So a
+ * failover can redeliver records, but skips none. Does no I/O.
  *
  * @param starts the unfinished records of each partition; {@link #UNKNOWN} keeps the local state, if the queue already
  *     has one

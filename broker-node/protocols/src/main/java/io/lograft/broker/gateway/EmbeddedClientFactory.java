@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Creates SDK clients that run inside the broker and connect back to it. They serve the web console and the simple API
- * (the gRPC API for clients without an SDK). The simple API's consumers use the broker's rack as their client rack.
+ * Creates SDK clients that run inside the broker and connect back to it. They serve the web console and the simple API.
+ * The simple API's consumers use the broker's rack as their client rack.
  */
 public record EmbeddedClientFactory(Supplier<String> address, Credentials brokerCredentials, String rack) {
     /** Connects a client with all permissions. The caller must have authorized the request. */

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Pools the SDK clients with which a broker calls partition leaders on behalf of users of the simple API (the gRPC API
- * that needs no SDK). A user may connect from thousands of hosts, so those hosts share a few clients, with their
- * threads and connections. A client is closed when its last borrower releases it. Thread-safe.
+ * Pools the SDK clients with which a broker calls partition leaders on behalf of users of the simple API. A user may
+ * connect from thousands of hosts, so those hosts share a few clients, with their threads and connections. A client is
+ * closed when its last borrower releases it. Thread-safe.
  */
 final class EmbeddedClientPool {
     private static final int CLIENTS_PER_USER_MAX =

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the total memory of the consumers that run inside a broker, on behalf of the web console and of clients that
- * use no SDK (the simple API). Thread-safe.
+ * Limits the total memory of the consumers that run inside a broker, on behalf of the web console and of clients of the
+ * simple API. Thread-safe.
  */
 public final class EmbeddedConsumerMemoryBudget {
     private static final long LARGEST_BATCH_BYTES = 64 << 20;

@@ -35,9 +35,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Implements the reads and writes of the simple API, the gRPC service for clients that use generated stubs instead of
- * an SDK. It does so by running the Java SDK inside the broker. The SDK connects to this broker on first use, and finds
- * leaders like any client.
+ * Implements the reads and writes of the simple API. It does so by running the Java SDK inside the broker. The SDK
+ * connects to this broker on first use, and finds leaders like any client.
  *
  * <p>A client that supplies a producer name, to avoid duplicates across its restarts, gets its own producer. Writes
  * without a name share producers, and therefore batches. Each read has its own consumer.

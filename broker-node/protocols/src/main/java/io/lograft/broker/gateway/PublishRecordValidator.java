@@ -3,7 +3,7 @@ package io.lograft.broker.gateway;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 
-/** Validates a record that a client publishes through the simple API, the gRPC service that needs no SDK. Pure. */
+/** Validates a record that a client publishes through the simple API. Pure. */
 final class PublishRecordValidator {
     private static final int HEADERS_MAX = 1_000;
 

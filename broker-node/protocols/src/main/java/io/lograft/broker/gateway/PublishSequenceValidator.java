@@ -6,7 +6,7 @@ import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.record.NamedProducerId;
 
 /**
- * Validates the requests of one Publish stream, on which a gRPC client without an SDK produces records. To avoid
+ * Validates the requests of one Publish stream, on which a client of the simple API produces records. To avoid
  * duplicates, such a client may give itself a producer name and number its records.
  *
  * <p>Only the first request can set the name, and later requests cannot change it. Sequence numbers must increase. The

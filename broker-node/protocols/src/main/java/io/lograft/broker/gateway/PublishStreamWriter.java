@@ -4,9 +4,8 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.model.Failure;
 
 /**
- * Writes the records of one client's Publish stream to their partitions, with acks=all. It runs in the broker, for
- * {@code LogService}, the gRPC API for clients without an SDK. Only one thread may call it, but results arrive on any
- * thread.
+ * Writes the records of one client's Publish stream to their partitions, with acks=all. It runs in the broker, for the
+ * simple API. Only one thread may call it, but results arrive on any thread.
  */
 interface PublishStreamWriter extends AutoCloseable {
 

@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Produces and consumes records on behalf of clients of the simple API, the gRPC API that needs no SDK and only one
- * broker's address. The partitions may be led by any broker. All methods block, and throw {@link LograftException} on
- * failure. Thread-safe.
+ * Produces and consumes records on behalf of clients of the simple API. The partitions may be led by any broker. All
+ * methods block, and throw {@link LograftException} on failure. Thread-safe.
  */
 interface SimpleApiBackend extends AutoCloseable {
 

@@ -12,10 +12,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs calls of the simple API (the gRPC API for clients without an SDK) on virtual threads, and limits how many run at
- * once. Each kind of call has its own executor. There is a limit for each tenant, which is a user or an anonymous
- * client's IP address. The limit for all tenants together is a third higher, so that one tenant cannot lock out the
- * others. Thread-safe.
+ * Runs calls of the simple API on virtual threads, and limits how many run at once. Each kind of call has its own
+ * executor. There is a limit for each tenant, which is a user or an anonymous client's IP address. The limit for all
+ * tenants together is a third higher, so that one tenant cannot lock out the others. Thread-safe.
  */
 final class SimpleApiCallExecutor implements AutoCloseable {
     private final OverloadLimitName limit;

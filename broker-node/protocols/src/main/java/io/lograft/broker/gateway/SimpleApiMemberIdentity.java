@@ -5,9 +5,9 @@ import io.lograft.broker.transport.GrpcCallerContext;
 import java.util.Optional;
 
 /**
- * The user and client id under which the broker joins a group or a queue on behalf of a client that uses no SDK (the
- * simple API). The client's identity is used in every security mode, so that group descriptions show the client's host
- * and not the broker's.
+ * The user and client id under which the broker joins a group or a queue on behalf of a client of the simple API. The
+ * client's identity is used in every security mode, so that group descriptions show the client's host and not the
+ * broker's.
  *
  * @param user empty if the service runs without the authentication interceptor
  */

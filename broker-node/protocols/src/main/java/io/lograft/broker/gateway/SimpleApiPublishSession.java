@@ -19,8 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves one Publish or PublishBatch stream of the simple API, the gRPC API through which clients without an SDK
- * produce via any broker.
+ * Serves one Publish or PublishBatch stream of the simple API.
  *
  * <p>Requests arrive on a network thread and are queued. A dedicated thread, which may block, produces their records.
  * Results arrive on any thread, and {@link PublishStreamRequestTracker} decides when to send the responses. Reading

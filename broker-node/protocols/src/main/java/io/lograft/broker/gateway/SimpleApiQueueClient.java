@@ -19,9 +19,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Receives and acknowledges the records of queues (share groups) for callers of the simple API (the gRPC API for
- * clients without an SDK). It calls the SDK with the caller's permissions and leaves authorization to the queue's
- * coordinator, which alone knows the queue's topics. All methods block. Thread-safe.
+ * Receives and acknowledges the records of queues for callers of the simple API. It calls the SDK with the caller's
+ * permissions and leaves authorization to the queue's coordinator, which alone knows the queue's topics. All methods
+ * block. Thread-safe.
  */
 record SimpleApiQueueClient(Function<Optional<CallerIdentity>, EmbeddedClientPool.Lease> clients) {
     private static final int WAIT_MS_DEFAULT = 2_000;

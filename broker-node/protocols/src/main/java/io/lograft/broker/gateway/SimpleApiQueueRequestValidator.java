@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Validates, on the broker, the queue (share group) requests of the simple API, which is the gRPC API for clients
- * without an SDK. An invalid request causes an exception with INVALID_REQUEST. Does no I/O.
+ * Validates, on the broker, the queue requests of the simple API. An invalid request causes an exception with
+ * INVALID_REQUEST. Does no I/O.
  */
 final class SimpleApiQueueRequestValidator {
     private static final int TOPICS_MAX = 1_000;

@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves one gRPC {@code Work} stream, on which the broker consumes a queue (share group) on a client's behalf. The
- * stream is part of the simple API, which is for clients without an SDK.
+ * Serves one gRPC {@code Work} stream, on which the broker consumes a queue on a client's behalf.
  *
  * <p>A dedicated thread sends as many records as the client is ready to receive. The client settles each record: it
  * acknowledges, retries, rejects or releases it. The thread that receives a settlement forwards it to the queue

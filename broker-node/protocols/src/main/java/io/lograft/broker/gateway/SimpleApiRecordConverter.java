@@ -21,10 +21,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Converts between the SDK's records and the protobuf records of the simple API, the gRPC API in which the broker
- * produces and consumes on a client's behalf. Pure.
- */
+/** Converts between the SDK's records and the protobuf records of the simple API. Pure. */
 public final class SimpleApiRecordConverter {
     private SimpleApiRecordConverter() {}
 

@@ -8,8 +8,8 @@ import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.wire.GrpcErrors;
 
 /**
- * Accounts for the memory of the requests that wait in one call of the simple API (the gRPC service that needs no SDK).
- * The memory is charged to the budget of the calling user, or of an anonymous client's address. Thread-safe.
+ * Accounts for the memory of the requests that wait in one call of the simple API. The memory is charged to the budget
+ * of the calling user, or of an anonymous client's address. Thread-safe.
  */
 final class SimpleApiRequestMemory implements AutoCloseable {
     static final int STEP_BYTES = 16 << 10;

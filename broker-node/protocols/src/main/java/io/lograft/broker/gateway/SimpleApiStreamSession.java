@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The superclass for the broker's end of a stream of the simple API, which is the gRPC API for clients without an SDK.
- * The streams are Publish (produce), Subscribe (consume) and Work (consume from a share group). Requests are read one
- * at a time, so that a subclass can pause reading. A stream ends exactly once, whether the client ends it, the thread
- * that serves it does, or the broker stops. Thread-safe.
+ * The superclass for the broker's end of a stream of the simple API. The streams are Publish (produce), Subscribe
+ * (consume) and Work (consume from a share group). Requests are read one at a time, so that a subclass can pause
+ * reading. A stream ends exactly once, whether the client ends it, the thread that serves it does, or the broker stops.
+ * Thread-safe.
  */
 abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(SimpleApiStreamSession.class);

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Handles the messages of one gRPC Subscribe stream, through which a client without an SDK consumes records. It
+ * Handles the messages of one gRPC Subscribe stream, through which a client of the simple API consumes records. It
  * validates requests, queues them for the thread that serves the subscription, and sends that thread's responses.
  * Reading from the client pauses while the request queue is full. Thread-safe.
  */

@@ -11,9 +11,8 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
- * Caches the transactional producers that the broker runs for clients of the simple API (the gRPC service that needs no
- * SDK). It keeps those of the most recently used transactional ids, so that the next call need not initialize its id
- * again. Thread-safe.
+ * Caches the transactional producers that the broker runs for clients of the simple API. It keeps those of the most
+ * recently used transactional ids, so that the next call need not initialize its id again. Thread-safe.
  */
 final class SimpleApiTransactionRunnerCache {
     private static final int IDLE_MAX = 64;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The broker's poll loop for one gRPC Subscribe stream. On such a stream, the broker runs a consumer on behalf of a
- * client that has no SDK.
+ * client of the simple API.
  *
  * <p>The loop sends the client as many bytes of records as the client has asked for (its credit), and notifies it of
  * rebalances. In return, the client sends offset commits, and confirms when it is done with revoked partitions. At most

@@ -5,10 +5,7 @@ import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.TopicPartition;
 import java.util.List;
 
-/**
- * Validates the requests on a consumer's Subscribe stream in the simple API, the gRPC API for clients that use only
- * generated code and one broker's address. Pure.
- */
+/** Validates the requests on a consumer's Subscribe stream in the simple API. Pure. */
 final class SubscribeRequestValidator {
     private static final int POLL_INTERVAL_MS_MAX = 86_400_000;
     private static final int RELEASE_TIMEOUT_MS_MAX = 60_000;

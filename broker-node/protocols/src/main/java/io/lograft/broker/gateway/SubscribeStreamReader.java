@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Consumes the partitions of one Subscribe stream of the simple API (the gRPC API for clients without an SDK). Not
- * thread-safe, except for {@link #wakeUp}. All methods may throw {@link LograftException}.
+ * Consumes the partitions of one Subscribe stream of the simple API. Not thread-safe, except for {@link #wakeUp}. All
+ * methods may throw {@link LograftException}.
  */
 interface SubscribeStreamReader extends AutoCloseable {
     /** Stands for a position that is not known yet. */

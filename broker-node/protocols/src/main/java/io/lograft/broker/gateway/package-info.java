@@ -1,6 +1,6 @@
 /**
- * The simple API, with which a client that has only generated gRPC stubs can produce and consume plain records at any
- * broker.
+ * The simple API, which is the gRPC API for clients without an SDK. Such a client needs only generated gRPC stubs and
+ * one broker's address, and can produce and consume plain records at any broker.
  *
  * <p>{@link io.lograft.broker.gateway.LogServiceApi} is the gRPC service. It reaches the leaders through the Java SDK,
  * as a client of the local broker. The gRPC callbacks validate and delegate. Blocking work runs on a bounded number of

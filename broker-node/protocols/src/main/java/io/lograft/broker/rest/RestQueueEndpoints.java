@@ -8,9 +8,9 @@ import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.WorkAction;
 
 /**
- * The REST endpoints through which consumers of a queue (share group) receive records, and then acknowledge, retry,
- * reject or release them, or renew their acquisition locks. The endpoints keep no state. Each record comes with a
- * receipt that identifies its delivery, so the consumer may report the outcome to any broker.
+ * The REST endpoints through which consumers of a queue receive records, and then acknowledge, retry, reject or release
+ * them, or renew their acquisition locks. The endpoints keep no state. Each record comes with a receipt that identifies
+ * its delivery, so the consumer may report the outcome to any broker.
  */
 final class RestQueueEndpoints {
     private static final WebResponse NO_CONTENT = WebResponse.of(204, "application/json", "");

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** An inclusive range of offsets that a consumer of a queue (share group) has acquired or is acknowledging. */
+/** An inclusive range of offsets that a consumer of a queue has acquired or is acknowledging. */
 public record LeasedOffsetRange(long first, long last) {
 
     /** Merges offsets into ranges. They may be unordered and contain duplicates. */

@@ -1,9 +1,9 @@
 package io.lograft.client.core.queue;
 
 /**
- * Estimates how many records a queue worker (share consumer) should prefetch beyond those that it can start at once: as
- * many as it recently finished in one short time window. A slow worker prefetches none, so that it holds no record that
- * another worker could start.
+ * Estimates how many records a queue worker should prefetch beyond those that it can start at once: as many as it
+ * recently finished in one short time window. A slow worker prefetches none, so that it holds no record that another
+ * worker could start.
  *
  * <p>The estimate is the larger of two counts. The first is per window of elapsed time, and covers all of the worker's
  * record handlers. The second is per window of time spent inside a handler, and so excludes waiting for the leader.

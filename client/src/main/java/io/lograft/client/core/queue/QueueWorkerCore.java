@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The state machine of an SDK queue worker (a share group consumer), without I/O. {@code QueueWorkerRuntime} passes it
- * the events of the application and the partition leaders, and calls {@link #poll} when {@link #needsPoll} is true,
- * after a leader's message, and at {@link #nextPollMs}.
+ * The state machine of an SDK queue worker, without I/O. {@code QueueWorkerRuntime} passes it the events of the
+ * application and the partition leaders, and calls {@link #poll} when {@link #needsPoll} is true, after a leader's
+ * message, and at {@link #nextPollMs}.
  *
  * <ul>
  *   <li>The worker requests as many records as the application waits for, plus what {@link QueuePrefetchEstimator}

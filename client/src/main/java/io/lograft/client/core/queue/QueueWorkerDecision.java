@@ -1,8 +1,8 @@
 package io.lograft.client.core.queue;
 
 /**
- * What a queue worker (share consumer) decides to do with a delivered record: acknowledge, retry, reject or release it,
- * or renew its lease.
+ * What a queue worker decides to do with a delivered record: acknowledge, retry, reject or release it, or renew its
+ * lease.
  *
  * @param backoffMs the backoff before the next attempt; {@link #BY_QUEUE} for the queue's default
  */

@@ -5,8 +5,8 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * An action that {@link QueueWorkerCore}, the I/O-free state machine of the SDK's queue (share group) consumer,
- * requests from its caller.
+ * An action that {@link QueueWorkerCore}, the I/O-free state machine of the SDK's queue consumer, requests from its
+ * caller.
  */
 public sealed interface QueueWorkerEffect<R> {
 

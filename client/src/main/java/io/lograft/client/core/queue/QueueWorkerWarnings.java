@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Decides when the SDK's consumer of a queue (share group) warns that some records cannot be delivered. Each partition
- * leader is tracked separately, so that records from one do not hide failures of another. Owned by: client loop.
+ * Decides when the SDK's consumer of a queue warns that some records cannot be delivered. Each partition leader is
+ * tracked separately, so that records from one do not hide failures of another. Owned by: client loop.
  */
 public final class QueueWorkerWarnings {
     private final String queue;

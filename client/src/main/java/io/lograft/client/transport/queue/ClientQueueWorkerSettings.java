@@ -6,7 +6,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * The internal configuration of an SDK queue worker (a share group consumer).
+ * The internal configuration of an SDK queue worker.
  *
  * @param metadataIndex how far a broker must have applied the metadata log to be sure to know the queue's settings
  * @param keepsLeases true if the worker does not join the group, and its leases (acquisition locks) remain after the

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decodes the records that a consumer of a queue (share group) has acquired, for one partition of one response. Owned
- * by: client loop.
+ * Decodes the records that a consumer of a queue has acquired, for one partition of one response. Owned by: client
+ * loop.
  */
 final class LeasedRecordDecoder {
     /** A batch that expands to more is measured first, and decompressed only if there is memory for it. */

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the heartbeats that keep a consumer (worker) in the member list of its queue (share group). A consumer can hold
- * records without being a member, so a failed heartbeat stops no work. Thread-safe.
+ * Sends the heartbeats that keep a consumer (worker) in the member list of its queue. A consumer can hold records
+ * without being a member, so a failed heartbeat stops no work. Thread-safe.
  */
 final class QueueWorkerHeartbeatSender {
     private static final Logger LOG = LoggerFactory.getLogger(QueueWorkerHeartbeatSender.class);

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The broker's configuration of remote (tiered) storage and backups.
+ * The broker's configuration of remote storage and backups.
  *
  * @param url empty if this broker has no remote storage
  * @param deleteDelay how long the objects of a deleted topic are kept

@@ -32,8 +32,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Creates and holds a broker's remote (tiered) storage components: the object store, uploads and remote reads, with
- * their threads and metrics.
+ * Creates and holds a broker's remote storage components: the object store, uploads and remote reads, with their
+ * threads and metrics.
  */
 public final class RemoteStorageWiring implements AutoCloseable {
     /** The threads for manifests, sweeps and deletions, beside one for each object that is being uploaded. */

@@ -5,8 +5,8 @@ import io.lograft.broker.queue.WorkerIsolation;
 import java.util.Comparator;
 
 /**
- * The in-memory delivery state of one record that a queue (share group) has read from the log, and whose processing is
- * not finished. The record's payload stays in the log.
+ * The in-memory delivery state of one record that a queue has read from the log, and whose processing is not finished.
+ * The record's payload stays in the log.
  */
 final class OpenQueueRecord {
     static final Comparator<OpenQueueRecord> BY_OFFSET = (one, other) -> Long.compare(one.offset, other.offset);

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Indexes by offset the records of one partition that a queue (share group) has read but not finished, called open
- * records. It also indexes the records that are ready for delivery, and counts the records in each state.
+ * Indexes by offset the records of one partition that a queue has read but not finished, called open records. It also
+ * indexes the records that are ready for delivery, and counts the records in each state.
  */
 final class OpenQueueRecordIndex implements OpenQueueRecordLookup {
     private final NavigableMap<Long, OpenQueueRecordPage> pages = new TreeMap<>();

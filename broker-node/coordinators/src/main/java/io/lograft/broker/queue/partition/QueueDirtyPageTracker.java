@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * Tracks which parts of a queue (share group) partition's delivery state are not persisted yet. That state is stored as
- * a header and pages, each page covering a fixed offset range. Changes are numbered, so that a response, or the next
- * delivery for a record key, can wait until a given change is persisted.
+ * Tracks which parts of a queue partition's delivery state are not persisted yet. That state is stored as a header and
+ * pages, each page covering a fixed offset range. Changes are numbered, so that a response, or the next delivery for a
+ * record key, can wait until a given change is persisted.
  *
  * <p>Two rules bound the size of one write:
  *

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Orders the waiting records of a queue (share group) in one partition by the time at which they may be delivered. A
- * record waits because of a delivery delay, or a backoff before a retry.
+ * Orders the waiting records of a queue in one partition by the time at which they may be delivered. A record waits
+ * because of a delivery delay, or a backoff before a retry.
  */
 final class QueueDueTimeIndex {
     private final NavigableSet<OpenQueueRecord> records = new TreeSet<>(

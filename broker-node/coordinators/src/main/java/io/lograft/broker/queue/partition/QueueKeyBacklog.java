@@ -4,8 +4,8 @@ import io.lograft.broker.queue.QueueLeaseHolder;
 import java.util.PriorityQueue;
 
 /**
- * Tracks the unfinished records of one key, in a queue (share group) that delivers each key's records in order. The
- * code also calls this the key's <i>lane</i>.
+ * Tracks the unfinished records of one key, in a queue that delivers each key's records in order. The code also calls
+ * this the key's <i>lane</i>.
  *
  * <p>Only a few of these records, the <i>open</i> ones, are tracked in memory. The rest are counted and left in the
  * log. While any are left there, the key is <i>behind</i>. Reading them from the log later is called a <i>refill</i>.

@@ -14,12 +14,11 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Enforces per-key ordering in a partition of a queue (share group). A record is READY for delivery only if all of
- * these are true:
+ * Enforces per-key ordering in a partition of a queue. A record is READY for delivery only if all of these are true:
  *
  * <ul>
  *   <li>It has the lowest offset among the unfinished records with its key.
- *   <li>No worker (share consumer) holds a record with that key.
+ *   <li>No worker holds a record with that key.
  *   <li>The last acknowledgement for that key is persisted.
  * </ul>
  *

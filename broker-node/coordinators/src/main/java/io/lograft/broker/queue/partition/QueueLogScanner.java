@@ -5,8 +5,8 @@ import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.queue.QueueScanSettings;
 
 /**
- * Reads a partition's log for a queue (share group), and starts tracking ("opens") the records for delivery. The main
- * scan reads each batch once, in order. Each call does a bounded amount of work.
+ * Reads a partition's log for a queue, and starts tracking ("opens") the records for delivery. The main scan reads each
+ * batch once, in order. Each call does a bounded amount of work.
  *
  * <p>In a queue that is ordered by key, a record waits for the earlier records with the same key. Only a limited number
  * of these waiting records are kept in memory. A second read of the log (a refill) finds the rest later.

@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The state machine of one partition of a queue (share group) at the partition's leader, like Kafka's
- * {@code SharePartition}. It decides which worker (share consumer) gets which record, and what is persisted.
+ * The state machine of one partition of a queue at the partition's leader, like Kafka's {@code SharePartition}. It
+ * decides which worker gets which record, and what is persisted.
  *
  * <p>Does no I/O and reads no clock. Whenever time has advanced, the caller must call {@link #tick} before any other
  * method. The caller also does the writing: it takes the state to persist from {@link #beginWrite} when a write is due,

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Selects the records that a partition of a queue (share group) delivers together to one worker (share consumer),
- * lowest offset first. The result is a {@link QueueLeaseGrant}.
+ * Selects the records that a partition of a queue delivers together to one worker, lowest offset first. The result is a
+ * {@link QueueLeaseGrant}.
  *
  * <p>A record that crashes its worker also fails the records delivered with it. So once a record has used half of its
  * delivery attempts, each further attempt delivers it in a set half as large. The last attempt delivers it alone.

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Changes the delivery states (such as delayed, ready or leased to a consumer) of the unfinished records of a queue
- * (share group) in one partition. With each change, it updates the per-key delivery order, the index of delivery times
- * and the counters. Other classes read the records, and call this class to change a state.
- * {@link OpenQueueRecord.State#mayBecome} defines the legal state changes.
+ * Changes the delivery states (such as delayed, ready or leased to a consumer) of the unfinished records of a queue in
+ * one partition. With each change, it updates the per-key delivery order, the index of delivery times and the counters.
+ * Other classes read the records, and call this class to change a state. {@link OpenQueueRecord.State#mayBecome}
+ * defines the legal state changes.
  */
 final class QueueRecordStateTracker {
     private final QueueDirtyPageTracker changes;

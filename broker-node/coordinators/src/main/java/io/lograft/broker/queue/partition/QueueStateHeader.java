@@ -5,8 +5,8 @@ import io.lograft.model.Isolation;
 import java.nio.ByteBuffer;
 
 /**
- * The header of the state that a queue (share group) persists for one partition: how far it has read the log, its
- * settings and its counters. The state of the unfinished records is stored separately, in pages.
+ * The header of the state that a queue persists for one partition: how far it has read the log, its settings and its
+ * counters. The state of the unfinished records is stored separately, in pages.
  *
  * @param next how far the log was scanned
  * @param lastEpoch the leader epoch of the last batch that was scanned, or -1

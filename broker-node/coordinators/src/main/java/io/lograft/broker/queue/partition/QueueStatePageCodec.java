@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * Encodes and decodes one page (a fixed offset range) of the persisted delivery state of a partition in a queue (share
- * group). A page holds the state of each tracked unfinished record, such as its delivery attempts, but not which
- * consumer holds the record.
+ * Encodes and decodes one page (a fixed offset range) of the persisted delivery state of a partition in a queue. A page
+ * holds the state of each tracked unfinished record, such as its delivery attempts, but not which consumer holds the
+ * record.
  *
  * <p>A queue that is ordered by key tracks only a few records of each key, and merely counts the rest. That count is
  * stored in the page in which the key's untracked records begin.

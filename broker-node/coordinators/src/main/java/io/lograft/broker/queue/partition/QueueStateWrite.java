@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * One atomic write to {@code __share_group_state}, with the state of a queue (share group) on one partition.
+ * One atomic write to {@code __share_group_state}, with the state of a queue on one partition.
  *
  * @param pages the encoded delivery states of unfinished records, split into numbered pages. An empty page means that
  *     all its records are finished

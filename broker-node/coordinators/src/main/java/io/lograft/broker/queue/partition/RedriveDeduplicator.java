@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Prevents duplicates when a redrive is retried. A redrive offers the dead-lettered records of a queue (share group) to
- * its consumers again. Each partition persists the redrive's progress and the records that it offers again in one
- * write, so a crash cannot separate the two.
+ * Prevents duplicates when a redrive is retried. A redrive offers the dead-lettered records of a queue to its consumers
+ * again. Each partition persists the redrive's progress and the records that it offers again in one write, so a crash
+ * cannot separate the two.
  */
 final class RedriveDeduplicator {
     /** Dead letters go to one partition at a time, so older positions belong to former dead-letter topics. */

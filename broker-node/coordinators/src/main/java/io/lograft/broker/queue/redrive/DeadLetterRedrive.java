@@ -13,9 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state machine for one request of a redrive, which offers all dead-lettered records of a queue (share group) to
- * its consumers again. The redrive's progress is stored as a position in each partition of the dead-letter topic. For
- * each such partition it repeats these steps, up to the end offset seen at the first read:
+ * The state machine for one request of a redrive, which offers all dead-lettered records of a queue to its consumers
+ * again. The redrive's progress is stored as a position in each partition of the dead-letter topic. For each such
+ * partition it repeats these steps, up to the end offset seen at the first read:
  *
  * <ol>
  *   <li>Read some dead letters, starting at the stored position.

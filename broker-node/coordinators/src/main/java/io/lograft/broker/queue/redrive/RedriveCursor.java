@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Marks how far a redrive has read a dead-letter topic. A redrive offers the dead-lettered records of a queue (share
- * group) to its consumers again. It may take several requests, and each continues at the cursor that the previous one
- * returned. Losing the cursor is harmless, because the brokers also store the progress, and a new redrive begins there.
+ * Marks how far a redrive has read a dead-letter topic. A redrive offers the dead-lettered records of a queue to its
+ * consumers again. It may take several requests, and each continues at the cursor that the previous one returned.
+ * Losing the cursor is harmless, because the brokers also store the progress, and a new redrive begins there.
  *
  * @param next the next dead letter to read; empty if the redrive has not begun {@code deadLetterPartition}
  * @param endOffset where the redrive of that partition stops; -1 if it has not begun

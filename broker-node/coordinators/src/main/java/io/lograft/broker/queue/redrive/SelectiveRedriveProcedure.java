@@ -18,8 +18,8 @@ import java.util.TreeSet;
 
 /**
  * Redrives the dead letters that a user has selected by offset: offers their original records to the consumers of the
- * queue (share group) again. It first reads all selected dead letters, so that a wrong offset changes nothing, and then
- * passes each to its source partition.
+ * queue again. It first reads all selected dead letters, so that a wrong offset changes nothing, and then passes each
+ * to its source partition.
  *
  * <p>The queue's redrive position in the dead-letter topic does not advance, because the unselected dead letters are
  * still pending. Instead each source partition persists which dead letters were selected, together with the records

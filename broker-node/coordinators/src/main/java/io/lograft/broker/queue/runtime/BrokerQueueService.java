@@ -49,8 +49,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Wires up a broker's support for queues (share groups): the partition leaders' side, the state store and the
- * inter-broker service. All client protocols reach queues through this class. Thread-safe.
+ * Wires up a broker's support for queues: the partition leaders' side, the state store and the inter-broker service.
+ * All client protocols reach queues through this class. Thread-safe.
  */
 public final class BrokerQueueService implements QueueOperations {
     private static final long METRICS_WITHIN_MS = 1_000;

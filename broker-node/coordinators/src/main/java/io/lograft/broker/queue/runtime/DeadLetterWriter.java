@@ -18,9 +18,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes the records that a queue (share group) has failed to process from one partition to the dead-letter topic, one
- * batch at a time. The records stay in the queue until the write succeeds. A record that is too large is never
- * shortened by dropping its value, because the result would look like a tombstone.
+ * Writes the records that a queue has failed to process from one partition to the dead-letter topic, one batch at a
+ * time. The records stay in the queue until the write succeeds. A record that is too large is never shortened by
+ * dropping its value, because the result would look like a tombstone.
  *
  * <p>A letter that is too large for its topic is tried again with gzip and with zstd.
  *

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
- * The dependencies that all queues (share groups) on a broker have in common.
+ * The dependencies that all queues on a broker have in common.
  *
  * @param schedulers each queue's scheduler, by queue name; an entry is used and changed only on that queue's event loop
  */

@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Deletes the persisted state of a queue (share group). This includes its state for deleted topics, which would
- * otherwise return when such a topic is restored. The stored list of the queue's topics is removed last, because the
- * retry of a failed deletion needs that list. Thread-safe.
+ * Deletes the persisted state of a queue. This includes its state for deleted topics, which would otherwise return when
+ * such a topic is restored. The stored list of the queue's topics is removed last, because the retry of a failed
+ * deletion needs that list. Thread-safe.
  */
 record QueueDeletion(QueueContext context, String queue) {
     private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();

@@ -7,9 +7,9 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueLogKey;
 
 /**
- * Notifies a partition's leader, on behalf of the queue state store, that a queue (share group) reads the partition.
- * The leader then loads the queue's state, so that even a queue without consumers reports metrics and writes to its
- * dead-letter topic. Thread-safe.
+ * Notifies a partition's leader, on behalf of the queue state store, that a queue reads the partition. The leader then
+ * loads the queue's state, so that even a queue without consumers reports metrics and writes to its dead-letter topic.
+ * Thread-safe.
  */
 record QueueLeaderNotifier(QueueContext context) implements QueueStateShard.PartitionLeaders {
     @Override

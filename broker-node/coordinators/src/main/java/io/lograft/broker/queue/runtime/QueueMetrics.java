@@ -6,7 +6,7 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 
-/** Formats the metrics of the queue (share group) partitions that this broker leads. */
+/** Formats the metrics of the queue partitions that this broker leads. */
 public final class QueueMetrics {
     /** One partition of a queue. */
     public record Sample(String queue, TopicPartition partition, QueuePartitionStatus status) {}

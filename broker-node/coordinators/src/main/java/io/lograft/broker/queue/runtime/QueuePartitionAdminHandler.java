@@ -19,9 +19,9 @@ import io.lograft.proto.v1.QueueReset;
 import java.util.function.Consumer;
 
 /**
- * Runs an admin operation, such as describe, reset or delete, for one partition of a queue (share group), on the
- * partition's leader. Resets and deletions replace the queue's stored state. They too run on the leader, so that it
- * drops its in-memory copy of that state.
+ * Runs an admin operation, such as describe, reset or delete, for one partition of a queue, on the partition's leader.
+ * Resets and deletions replace the queue's stored state. They too run on the leader, so that it drops its in-memory
+ * copy of that state.
  *
  * <p>Owned by: the queue's event loop.
  */

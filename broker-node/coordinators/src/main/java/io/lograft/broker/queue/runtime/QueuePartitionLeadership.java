@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages one partition of a queue (share group) while this broker leads it, for one leader epoch. It loads the
+ * Manages one partition of a queue while this broker leads it, for one leader epoch. It loads the
  * {@link QueuePartitionRuntime} on demand, and may unload an idle one.
  *
  * <p>An instance ends when the epoch ends or the queue state store fences this leader, and then drops all timers and

@@ -25,9 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Does the I/O for a {@link QueuePartitionCore}, the delivery state of a queue (share group) in one partition.
- * It reads the log, persists state changes, and writes failed records to the dead-letter topic. It exists while that
- * state is loaded.
+ * Does the I/O for a {@link QueuePartitionCore}, the delivery state of a queue in one partition. It reads the log,
+ * persists state changes, and writes failed records to the dead-letter topic. It exists while that state is loaded.
  *
  * <p>Owned by: the queue's loop.
  */

@@ -6,8 +6,8 @@ import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 
 /**
- * Attaches a {@link QueueRetentionHold} to each local replica of a user topic, so that queues (share groups) can delay
- * the deletion of its records by retention. Thread-safe.
+ * Attaches a {@link QueueRetentionHold} to each local replica of a user topic, so that queues can delay the deletion of
+ * its records by retention. Thread-safe.
  */
 final class QueueRetentionHoldInstaller implements LocalReplicaRegistry.Watcher {
     private record Known(long metadataIndex, List<String> queues) {}

@@ -20,10 +20,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Schedules the work of one queue (share group) for all partitions that this broker leads. It works in rounds: each
- * expires acquisition locks (leases), serves waiting consumers and starts writes. All events of one event loop
- * iteration trigger a single round, so a busy queue batches its writes. A scheduler exists only while it has partitions
- * or waiting consumers.
+ * Schedules the work of one queue for all partitions that this broker leads. It works in rounds: each expires
+ * acquisition locks (leases), serves waiting consumers and starts writes. All events of one event loop iteration
+ * trigger a single round, so a busy queue batches its writes. A scheduler exists only while it has partitions or
+ * waiting consumers.
  *
  * <p>All these partitions share one loop, so one request takes records from several of them under one limit, without
  * locks. The price is that a single queue uses one core of each broker.

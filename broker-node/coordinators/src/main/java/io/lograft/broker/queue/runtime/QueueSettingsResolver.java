@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Finds the settings of a queue (share group): the value set for the queue, else this broker's value, else the default.
- * Immutable.
+ * Finds the settings of a queue: the value set for the queue, else this broker's value, else the default. Immutable.
  */
 public final class QueueSettingsResolver {
     private final Function<Setting<?>, Optional<String>> ofBroker;

@@ -26,8 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Loads the persisted delivery state of one partition of a queue (share group), or initializes the state if there is
- * none. The steps:
+ * Loads the persisted delivery state of one partition of a queue, or initializes the state if there is none. The steps:
  *
  * <ol>
  *   <li>Wait until the partition's leader knows its log end offset.

@@ -15,9 +15,9 @@ import java.util.Deque;
 import java.util.function.BiConsumer;
 
 /**
- * Persists the state changes of a queue (share group) on one partition to {@code __share_group_state}, one write at a
- * time. Responses to consumers wait here until the changes that they confirm are stored. A write with an unknown
- * outcome is resent unchanged.
+ * Persists the state changes of a queue on one partition to {@code __share_group_state}, one write at a time. Responses
+ * to consumers wait here until the changes that they confirm are stored. A write with an unknown outcome is resent
+ * unchanged.
  *
  * <p>Writes are rejected once a newer partition leader has loaded the state. So an accepted write proves that no
  * successor had taken over when the write began. The leader needs a recent proof to hand out records. Otherwise a

@@ -6,8 +6,8 @@ import io.lograft.model.PartitionId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and commits the progress of a redrive, which offers the dead letters of a queue (share group) to its consumers
- * again. The progress is stored as the offsets of the consumer group {@code QUEUE.redrive}.
+ * Reads and commits the progress of a redrive, which offers the dead letters of a queue to its consumers again. The
+ * progress is stored as the offsets of the consumer group {@code QUEUE.redrive}.
  *
  * <p>Either a client or a broker can run a redrive. A client keeps its progress in that group. A broker honours the
  * group's offsets, and commits its own progress there too, so that mirrors copy the progress to other clusters along

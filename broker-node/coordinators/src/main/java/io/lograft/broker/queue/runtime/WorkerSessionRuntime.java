@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The broker's side of a session with one worker, which is a consumer of a queue (share group). It runs the worker's
- * requests, such as acquiring and acknowledging records, on the queue's event loop. Thread-safe.
+ * The broker's side of a session with one worker, which is a consumer of a queue. It runs the worker's requests, such
+ * as acquiring and acknowledging records, on the queue's event loop. Thread-safe.
  */
 final class WorkerSessionRuntime extends QueueLeaseHolder implements WorkerSession {
     private final QueueContext context;

@@ -10,8 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Checks whether a queue (share group) exists, which only the group coordinator for the queue's name knows.
- * Thread-safe.
+ * Checks whether a queue exists, which only the group coordinator for the queue's name knows. Thread-safe.
  *
  * @param coordinator finds the broker that is the group coordinator for a name
  * @param check looks a name up, and must run on the coordinator's broker. Its future never fails. The result is empty

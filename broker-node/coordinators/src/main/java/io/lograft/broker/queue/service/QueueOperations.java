@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations on queues (share groups) that a broker offers to all client protocols: consumer sessions, admin
- * commands and deletion. The group coordinator checks membership, and each protocol's request handlers check
- * permissions. No future completes exceptionally. Thread-safe.
+ * The operations on queues that a broker offers to all client protocols: consumer sessions, admin commands and
+ * deletion. The group coordinator checks membership, and each protocol's request handlers check permissions. No future
+ * completes exceptionally. Thread-safe.
  */
 public interface QueueOperations {
 

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The broker's side of one session with a queue worker (a share group member), through which the worker acquires and
- * acknowledges records of the partitions that this broker leads. Calls take effect in order. The returned futures never
- * fail. They complete on the queue's loop, which must not be blocked. Thread-safe.
+ * The broker's side of one session with a queue worker, through which the worker acquires and acknowledges records of
+ * the partitions that this broker leads. Calls take effect in order. The returned futures never fail. They complete on
+ * the queue's loop, which must not be blocked. Thread-safe.
  */
 public interface WorkerSession {
 

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
- * Copies queues (share groups) from a mirror's source cluster to this cluster. It creates each queue here, and keeps
- * the queue's settings and start offsets in sync with the source. Owned by: the event loop passed to the constructor.
+ * Copies queues from a mirror's source cluster to this cluster. It creates each queue here, and keeps the queue's
+ * settings and start offsets in sync with the source. Owned by: the event loop passed to the constructor.
  */
 final class MirrorQueueSync {
     /** A queue that does not change at the source is compared again after this time, in case it has changed here. */

@@ -26,8 +26,8 @@ import java.util.Set;
  * Records the metrics of one gRPC call, by method and by client. Thread-safe.
  *
  * <p>Calls between brokers are not counted. Neither are calls that a broker makes on behalf of a client of the simple
- * API (the gRPC service that needs no SDK), whose original call is already counted. A call that one broker forwards to
- * another is counted by the broker that serves it.
+ * API, whose original call is already counted. A call that one broker forwards to another is counted by the broker that
+ * serves it.
  */
 final class GrpcCallMetrics {
     /** The failures of operators' calls often only tell of a problem that is known, such as a broker that is down. */

@@ -8,9 +8,9 @@ import io.lograft.proto.v1.LogServiceGrpc;
 /**
  * Decides which gRPC calls of clients are ended or rejected while a broker is cut off from its cluster.
  *
- * <p>Open streams are ended, because they would stay silent. New calls of the simple API (the gRPC service that needs
- * no SDK) are rejected, because its clients rely on this broker to find the leaders. Other clients choose their brokers
- * themselves, and may come back for data that only this broker has.
+ * <p>Open streams are ended, because they would stay silent. New calls of the simple API are rejected, because its
+ * clients rely on this broker to find the leaders. Other clients choose their brokers themselves, and may come back for
+ * data that only this broker has.
  */
 final class IsolatedBrokerCallPolicy {
     static final Failure FAILURE = new Failure(

@@ -31,7 +31,7 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Authorizes the gRPC calls for queues (share groups). A queue uses the ACLs of the group with the same name. */
+/** Authorizes the gRPC calls for queues. A queue uses the ACLs of the group with the same name. */
 final class QueueAclChecks {
     private QueueAclChecks() {}
 

@@ -52,7 +52,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Serves the gRPC {@code QueueService} to the workers and operators of queues (share groups). Thread-safe. */
+/** Serves the gRPC {@code QueueService} to the workers and operators of queues. Thread-safe. */
 public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase {
 
     private static final int PARTITIONS_MAX = 10_000;

@@ -30,8 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves the broker's end of the gRPC stream on which a queue worker (share consumer) acquires and acknowledges
- * records.
+ * Serves the broker's end of the gRPC stream on which a queue worker acquires and acknowledges records.
  *
  * <p>The worker announces how many more records it has room for (its credit). The handler tries to acquire that many
  * immediately, and waits for new records only if it gets none. Everything except the gRPC callbacks runs on one event

@@ -24,10 +24,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsResponse;
 
-/**
- * Reads the settings and start offsets of the queues (share groups) that one broker of a mirror's source cluster
- * coordinates.
- */
+/** Reads the settings and start offsets of the queues that one broker of a mirror's source cluster coordinates. */
 record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) {
     private static final int QUEUES_PER_REQUEST = 20;
 

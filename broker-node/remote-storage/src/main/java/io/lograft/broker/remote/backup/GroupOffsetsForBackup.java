@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The committed offsets of all consumer groups or queues (share groups) in one partition of a coordinator's internal
- * topic, as that partition's leader reports them for a backup.
+ * The committed offsets of all consumer groups or queues in one partition of a coordinator's internal topic, as that
+ * partition's leader reports them for a backup.
  *
  * @param outputs the topics that each group writes to in transactions, or each queue's dead-letter topics. Only the
  *     legacy backup format needs these topics, because it has no cluster-wide snapshots of all offsets (restore points)

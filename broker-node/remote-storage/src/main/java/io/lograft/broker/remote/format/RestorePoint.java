@@ -12,9 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The backed-up offsets at which all consumer groups and queues (share groups) resume after a cluster is restored. The
- * offsets are read first. The restore point is written only once every record acknowledged before that read is in
- * remote storage.
+ * The backed-up offsets at which all consumer groups and queues resume after a cluster is restored. The offsets are
+ * read first. The restore point is written only once every record acknowledged before that read is in remote storage.
  *
  * @param queues the start offsets of the queues, and how far each queue has redelivered its dead letters
  * @param ends the offset up to which each partition is known to be uploaded. Partitions without records or without

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The backed-up offsets of all consumer groups or of all queues (share groups), in the format before metadata version
- * 7. It merges the newest backup of each partition of the coordinator's internal topic.
+ * The backed-up offsets of all consumer groups or of all queues, in the format before metadata version 7. It merges the
+ * newest backup of each partition of the coordinator's internal topic.
  *
  * <p>A group or queue that writes to other topics is called a stage. Its backup includes a history of its offsets, so
  * that a restore can rewind to offsets whose output has reached remote storage.

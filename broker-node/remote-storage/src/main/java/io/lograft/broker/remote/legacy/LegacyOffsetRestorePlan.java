@@ -29,9 +29,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the offsets at which consumer groups and queues (share groups) resume when a cluster is restored from legacy
- * offset backups. These backups are used if there is no restore point (an offset backup that is consistent with the
- * records in remote storage).
+ * Chooses the offsets at which consumer groups and queues resume when a cluster is restored from legacy offset backups.
+ * These backups are used if there is no restore point (an offset backup that is consistent with the records in remote
+ * storage).
  *
  * <p>Legacy backups save offsets far more often than records are uploaded. So if a group writes its results to other
  * topics, its saved offset may be past records whose results were never uploaded, and are lost. Such an offset is

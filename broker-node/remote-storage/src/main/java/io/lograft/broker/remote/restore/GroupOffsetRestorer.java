@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Restores the offsets of consumer groups and queues (share groups) from a backup. It never overwrites an offset that a
- * group already has, so a call may be repeated. Failures are reported as {@link RequestFailedException}. Thread-safe.
+ * Restores the offsets of consumer groups and queues from a backup. It never overwrites an offset that a group already
+ * has, so a call may be repeated. Failures are reported as {@link RequestFailedException}. Thread-safe.
  */
 public interface GroupOffsetRestorer {
     CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> offsets);

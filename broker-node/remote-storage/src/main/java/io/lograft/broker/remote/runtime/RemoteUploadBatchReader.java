@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Reads batches from a local log into the next object to be uploaded to remote (tiered) storage. Callable from any
- * thread; may block on the disk.
+ * Reads batches from a local log into the next object to be uploaded to remote storage. Callable from any thread; may
+ * block on the disk.
  */
 final class RemoteUploadBatchReader {
     /** A reader downloads so much at a time, which is also what clients ask of a partition by default. */

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates one local replica with remote (tiered) storage. It gives the uploader snapshots of the log's state, and
- * delays DeleteRecords requests until the metadata quorum has committed the new log start offset.
+ * Coordinates one local replica with remote storage. It gives the uploader snapshots of the log's state, and delays
+ * DeleteRecords requests until the metadata quorum has committed the new log start offset.
  *
  * <p>It also makes a newly elected replica wait before it leads, until two conditions hold. First, the local log has
  * caught up with the records and transaction outcomes in remote storage. Second, after a restore or failover, the log
