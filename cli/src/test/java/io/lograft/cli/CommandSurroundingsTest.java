@@ -49,7 +49,7 @@ class CommandSurroundingsTest {
     }
 
     @Test
-    void whatWasReadIsWrittenThoughItsCountCannotBePrinted() throws IOException {
+    void recordsAreProducedThoughTheirCountCannotBePrinted() throws IOException {
         assertThat(runOntoAFullDisk("produce", "orders", "-o", "json")).isEqualTo(1);
         assertThat(err).endsWith("error: OUTPUT: cannot write the output: No space left on device\n");
         assertThat(fake.records(ORDERS_0)).hasSize(2);

@@ -367,7 +367,7 @@ class EveryCommandTest {
     @ParameterizedTest
     @MethodSource("rows")
     @Tag("long")
-    void needsNobodyWhoReadsItsNotes(Row row) throws Exception {
+    void aClosedStandardErrorDoesNotChangeTheResult(Row row) throws Exception {
         assertThat(run(row, input(), null, broken("Bad file descriptor"))).isEqualTo(row.status);
         if (row.status == 0) {
             assertThat(out).contains(row.text);

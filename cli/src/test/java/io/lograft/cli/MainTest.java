@@ -105,7 +105,7 @@ class MainTest {
     }
 
     @Test
-    void whoNamesNoVerbSeesThem() {
+    void aCommandWithoutAVerbListsTheVerbs() {
         assertThat(run("topic")).isEqualTo(2);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("add-partitions", "elect-leader");
         err.reset();

@@ -45,7 +45,7 @@ class TimestampParserTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "yesterday", "-5", "1e9", "2026-01-31", "2026-13-31T12:00:00Z", "99999999999999999999999"})
-    void whatIsNoTimeIsRefusedWithTheForms(String text) {
+    void anInvalidTimeIsRefusedWithTheAcceptedForms(String text) {
         assertThatThrownBy(() -> TimestampParser.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("'" + text + "' is neither " + TimestampParser.FORMS);

@@ -139,7 +139,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void whatWasCommittedIsWhereTheNextMemberStarts() {
+    void theNextMemberStartsAtTheCommittedOffset() {
         fake.createTopic("orders", 1);
         produce("orders", 1, 10);
         Consumer first = cluster.consumer("billing", MANUAL).subscribe("orders");
@@ -158,7 +158,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void aMemberThatGoesOnAtACommitTellsTheEpochOfTheLastRecordReadBefore() {
+    void aMemberThatResumesAtACommitSendsTheEpochOfTheLastRecordRead() {
         fake.createTopic("orders", 1);
         produce("orders", 1, 4);
         fake.moveLeader(FIRST, 2);
@@ -194,7 +194,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void whatWasLookedUpWasReadByNobody() {
+    void aFetchAfterAnOffsetResetSendsNoLastReadEpoch() {
         fake.createTopic("orders", 1);
         produce("orders", 1, 4);
         Consumer consumer = cluster.consumer("billing", MANUAL);
@@ -305,7 +305,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void whatAListenerThrowsComesOutOfPollAndThePartitionIsGivenUpAllTheSame() {
+    void aListenersExceptionComesOutOfPollAndThePartitionIsStillRevoked() {
         fake.createTopic("orders", 2);
         Consumer first = cluster.consumer("billing").subscribe(List.of("orders"), new RebalanceListener() {
             @Override
@@ -399,7 +399,7 @@ class ConsumerGroupTest {
 
     @Test
     @Tag("slow")
-    void whoWaitsForTheGroupsOffsetsIsToldThatItIsClosed() throws Exception {
+    void closingTheClientFailsAPendingFetchOfCommittedOffsets() throws Exception {
         fake.createTopic("orders", 1);
         fake.groups.refuseToFetch(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         Consumer consumer = cluster.consumer("billing");

@@ -93,7 +93,7 @@ class ConsumerStartTest {
     }
 
     @Test
-    void partitionsThatCameWhileNobodyReadAreReadFromWhenTheGroupWasThereLast() {
+    void partitionsAddedWhileTheGroupWasEmptyAreReadFromItsLastActivity() {
         fake.createTopic("orders", 1);
         produce(0, 3);
         Consumer first = cluster.consumer("billing", LATEST).subscribe("orders");
@@ -139,7 +139,7 @@ class ConsumerStartTest {
     }
 
     @Test
-    void aTopicThatWasMadeAnewIsReadOnceTheApplicationHasDecided() {
+    void aRecreatedTopicIsReadOnlyAfterItIsAssignedAgain() {
         fake.createTopic("orders", 1);
         produce(0, 3);
         Consumer consumer = cluster.consumer();

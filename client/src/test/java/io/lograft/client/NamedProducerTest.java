@@ -110,7 +110,7 @@ class NamedProducerTest {
     }
 
     @Test
-    void aTopicThatIsMadeAnewGetsNothingBehindARecordThatTheOldOneDidNotGet() {
+    void aRecreatedTopicGetsNoRecordAfterOneThatTheOldTopicMissed() {
         fake.createTopic("t", 1);
         awaitTopic("t");
         try (NamedProducer producer = cluster.namedProducer("n", ProducerOptions.defaults())) {
@@ -126,7 +126,7 @@ class NamedProducerTest {
     }
 
     @Test
-    void aTopicThatIsMadeAnewGetsWhatFollowsWhereTheOldOneHadAll() {
+    void aRecreatedTopicGetsTheNextRecordsIfTheOldTopicMissedNone() {
         fake.createTopic("t", 1);
         awaitTopic("t");
         try (NamedProducer producer = cluster.namedProducer("n", ProducerOptions.defaults())) {
@@ -188,7 +188,7 @@ class NamedProducerTest {
     }
 
     @Test
-    void theLastSequenceOfEachPartitionIsTold() {
+    void theLastSequenceOfEachPartitionIsReturned() {
         fake.createTopic("t", 2);
         awaitTopic("t");
         try (NamedProducer producer = cluster.namedProducer("n", PATIENT)) {
@@ -200,7 +200,7 @@ class NamedProducerTest {
     }
 
     @Test
-    void aRecordThatIsTooLargeLetsTheNextOnesGoOn() {
+    void aRecordThatIsTooLargeDoesNotBlockLaterOnes() {
         fake.createTopic("t", 1);
         awaitTopic("t");
         ProducerOptions options = ProducerOptions.builder().recordBytesMax(500).build();

@@ -40,7 +40,7 @@ class ProduceConsumeTest {
     }
 
     @Test
-    void whatIsProducedIsConsumedInOrder() {
+    void producedRecordsAreConsumedInOrder() {
         fake.createTopic("orders", 3);
         Producer producer = cluster.producer();
         List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
@@ -259,7 +259,7 @@ class ProduceConsumeTest {
     }
 
     @Test
-    void callbackIsToldTheSame() {
+    void theCallbackReceivesTheRecordsMetadata() {
         fake.createTopic("orders", 1);
         List<String> told = new ArrayList<>();
         Producer producer = cluster.producer();
@@ -393,7 +393,7 @@ class ProduceConsumeTest {
     }
 
     @Test
-    void aPartitionThatIsAssignedAgainStartsAnew() {
+    void aPartitionThatIsAssignedAgainIsReadFromItsStart() {
         fake.createTopic("orders", 1);
         Producer producer = cluster.producer();
         for (int i = 0; i < 1_000; i++) {

@@ -106,7 +106,7 @@ class RecordStyleTest {
     }
 
     @Test
-    void anIteratorGoesOnUntilTheConsumerIsClosed() {
+    void anIteratorEndsWhenTheConsumerIsClosed() {
         List<Long> offsets = new ArrayList<>();
         for (ConsumerRecord record : consumer.records()) {
             offsets.add(record.offset());
@@ -208,7 +208,7 @@ class RecordStyleTest {
     }
 
     @Test
-    void whatPollThrowsEndsTheSubscription() {
+    void anExceptionFromPollEndsTheSubscription() {
         fake.deleteRecordsBelow(PARTITION, 50);
         Consumer strict = cluster.consumer(
                 ConsumerOptions.builder().offsetReset(OffsetReset.ERROR).build());

@@ -65,7 +65,7 @@ class RepeatedChangeTest {
     }
 
     @Test
-    void aChangeThatIsNeverAnsweredIsSaidToBeUndecided() throws IOException {
+    void aChangeThatTimesOutIsReportedAsPossiblyMade() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
                 Lograft cluster = Lograft.connect(new LograftOptions(
                         "127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(200), Duration.ofSeconds(30)))) {

@@ -36,7 +36,7 @@ class VoterReplacementStepsTest {
     }
 
     @Test
-    void itGoesOnFromWhereverItWasInterrupted() {
+    void aReplacementResumesAtTheStepWhereItWasInterrupted() {
         assertThat(left(2, LEADER, voter(2, 9, 60_000), THIRD)).isEqualTo(VoterReplacementSteps.REMOVE_AND_ADD);
         assertThat(left(2, LEADER, THIRD)).isEqualTo(VoterReplacementSteps.ADD);
         assertThat(left(2, LEADER, voter(2, 9, 50), THIRD)).isEqualTo(VoterReplacementSteps.NOTHING);

@@ -51,7 +51,7 @@ class SettingUnitTest {
         "num.partitions, 4k",
         "num.partitions, 1.5",
     })
-    void whatIsAmbiguousOrOfAnotherKindIsRefused(String setting, String text) {
+    void anAmbiguousValueOrAUnitOfAnotherKindIsRefused(String setting, String text) {
         assertThatThrownBy(() -> SettingUnit.of(setting).parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -76,7 +76,7 @@ class SettingUnitTest {
         "retention.bytes, 86400, false",
         "broker.session.timeout.ms, 18000, false",
     })
-    void secondsAreToldFromMillisecondsWhereOnlyTheyAreRound(String setting, String value, boolean isLikely) {
+    void aValueGetsANoteIfItIsRoundOnlyInSeconds(String setting, String value, boolean isLikely) {
         assertThat(SettingUnit.secondsNote(setting, value).isPresent()).isEqualTo(isLikely);
     }
 }

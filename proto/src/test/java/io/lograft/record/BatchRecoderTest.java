@@ -63,7 +63,7 @@ class BatchRecoderTest {
     }
 
     @Test
-    void whatCannotBeDecompressedIsAFaultAndLevelsAreChecked() {
+    void anOversizedOrCorruptBatchIsAFaultAndLevelsAreChecked() {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         builder.append(0, null, new byte[1000]);
         byte[] bytes = builder.build(BatchOptions.plain(Compression.GZIP));

@@ -26,7 +26,7 @@ class BatchRoundTripTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatWasWrittenIsRead(Compression codec) {
+    void writtenRecordsAreReadBackUnchanged(Compression codec) {
         RecordBatch batch = RecordBatch.of(threeRecords(codec));
         batch.assign(500, 3);
 
@@ -92,7 +92,7 @@ class BatchRoundTripTest {
     }
 
     @Test
-    void aFullBuilderRefusesAndGoesOnAfterReset() {
+    void aFullBuilderRefusesRecordsUntilItIsReset() {
         BatchBuilder builder = new BatchBuilder(200);
         assertThat(builder.append(1, null, new byte[1000]))
                 .as("the first always fits")

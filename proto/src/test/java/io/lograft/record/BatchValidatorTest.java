@@ -147,7 +147,7 @@ class BatchValidatorTest {
 
     /** As KafkaJS, Sarama and others send them. */
     @Test
-    void whatClientsGetWrongInTheHeaderIsCorrected() {
+    void aWrongProducerEpochSequenceAndMaxTimestampAreCorrected() {
         ByteBuffer sent = batch(b -> {
             b.putLong(BatchHeader.PRODUCER_ID_POSITION, -1);
             b.putShort(BatchHeader.PRODUCER_EPOCH_POSITION, (short) 0);
@@ -182,7 +182,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void wrongUseIsTold() {
+    void misuseOfTheApiThrows() {
         RecordCursor cursor = RecordBatch.at(batch(b -> {}), 0).records();
         assertThatThrownBy(cursor::record).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> RecordBatch.of(new byte[61])).isInstanceOf(IllegalArgumentException.class);

@@ -128,7 +128,7 @@ class LegacyConverterTest {
     }
 
     @Test
-    void whatComesBeforeDamageIsConverted() {
+    void messagesBeforeDamageAreConverted() {
         byte[] old = log((byte) 1, 1);
         byte[] damaged = old.clone();
         damaged[old.length - 1] ^= 1;
@@ -144,7 +144,7 @@ class LegacyConverterTest {
     }
 
     @Test
-    void aLogThatWasUpgradedGoesOnInBatches() {
+    void conversionOfAnUpgradedLogStopsAtItsFirstBatch() {
         byte[] old = log((byte) 0, 2);
         byte[] batch = sample(Compression.LZ4, 1, 5_000_000_000_000L).build();
         ByteBuffer both = ByteBuffer.allocate(old.length + batch.length)

@@ -131,7 +131,7 @@ class LegacyMessageTest {
 
     @ParameterizedTest
     @CsvSource({"0", "1"})
-    void whatFollowsInTheNewFormatIsNotRead(byte magic) {
+    void theCursorStopsAtTheFirstBatchOfTheNewFormat(byte magic) {
         byte[] old = small(magic, Compression.NONE);
         byte[] bytes = Arrays.copyOf(old, old.length + 80);
         bytes[old.length + BatchHeader.MAGIC_POSITION] = 2;

@@ -106,13 +106,13 @@ class BrokerMainTest {
     }
 
     @Test
-    void theVersionIsToldWithoutAStart() {
+    void theVersionIsPrintedWithoutAStart() {
         assertThat(run("start", "-V")).isEqualTo(0);
         assertThat(errors()).startsWith("lograft ").hasLineCount(1);
     }
 
     @Test
-    void whatCannotBeToldIsAnError() {
+    void aFailureToWriteTheOutputIsAnError() {
         OutputStream full = new OutputStream() {
             @Override
             public void write(int b) throws IOException {
@@ -127,7 +127,7 @@ class BrokerMainTest {
     }
 
     @Test
-    void severalFaultsOfAConfigurationAreToldAtOnce() {
+    void severalFaultsOfAConfigurationAreReportedAtOnce() {
         assertThat(run("start", "--set", "flush.mode=never", "--set", "node.id=4", "--set", "x=geheim"))
                 .isEqualTo(1);
         assertThat(errors()).isEqualTo("""
@@ -208,7 +208,7 @@ class BrokerMainTest {
     }
 
     @Test
-    void aCopyOfARunningBrokersDirectoryIsNobodys() throws IOException {
+    void aCopyOfARunningBrokersDirectoryDoesNotCountAsInUse() throws IOException {
         Path logs = Files.createDirectories(directory.resolve("log"));
         Files.writeString(
                 logs.resolve("broker.pid"),

@@ -97,7 +97,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void whatIsProducedIsConsumed() {
+    void consumePrintsTheRecordsThatProduceWrote() {
         fake.createTopic("orders", 2);
         input("a=1\nb=2\r\nno key\nä=ö\n");
 
@@ -111,7 +111,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void consumeStartsAndStopsWhereItIsTold() {
+    void consumeStartsAndStopsAtTheGivenPositions() {
         fake.createTopic("orders", 1);
         produceFifty();
 
@@ -154,7 +154,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void consumeAsAMemberGoesOnWhereItsGroupStopped() {
+    void consumeAsAMemberResumesWhereItsGroupStopped() {
         fake.createTopic("orders", 1);
         produceFifty();
 
@@ -216,7 +216,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void recordsThatNobodyAcknowledgesAreWrittenBeforeTheCommandEnds() {
+    void recordsWithAcksNoneAreWrittenBeforeTheCommandEnds() {
         fake.createTopic("orders", 1);
         for (int i = 1; i <= 3; i++) {
             input("x" + i + "\n");
@@ -284,7 +284,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void leadersAreElectedAndRefusalsAreSaid() {
+    void leadersAreElectedAndRefusalsArePrinted() {
         assertThat(run("topic", "elect-leader", "orders")).isZero();
         assertThat(out.lines())
                 .containsExactly(
@@ -367,7 +367,7 @@ class ClusterCommandsTest {
 
     @Test
     @Tag("slow")
-    void nobodyThereIsToldSoon() throws IOException {
+    void anUnreachableBootstrapAddressFailsWithAdvice() throws IOException {
         // A socket that does not listen refuses connections, and keeps other tests from taking its port.
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -79,7 +79,7 @@ class ConsumeCommandTest {
     }
 
     @Test
-    void whatIsWrittenBetweenTwoRunsIsReadAlsoIfTheFirstPrintedNothing() throws InterruptedException {
+    void recordsWrittenBetweenTwoRunsAreReadEvenIfTheFirstPrintedNothing() throws InterruptedException {
         fake.createTopic("orders", 1);
         write(0, "a", "b");
         Running first = new Running("consume", "orders", "--group", "g");
@@ -94,7 +94,7 @@ class ConsumeCommandTest {
     }
 
     @Test
-    void aGroupWhosePositionWasDeletedGoesOnAtTheOldestRecord() throws InterruptedException {
+    void aGroupWhosePositionWasDeletedResumesAtTheOldestRecord() throws InterruptedException {
         fake.createTopic("orders", 1);
         for (String value : List.of("a", "b", "c", "d", "e")) {
             write(0, value);
@@ -150,7 +150,7 @@ class ConsumeCommandTest {
     }
 
     @Test
-    void whatCannotBeWrittenIsNotCommitted() {
+    void recordsThatCannotBePrintedAreNotCommitted() {
         fake.createTopic("orders", 1);
         write(0, "a", "b", "c");
         OutputStream full = new OutputStream() {
@@ -190,7 +190,7 @@ class ConsumeCommandTest {
 
     @Test
     @Tag("slow")
-    void readingGoesOnWhileTheCoordinatorTakesNoCommits() throws InterruptedException {
+    void readingContinuesWhileTheCoordinatorRefusesCommits() throws InterruptedException {
         fake.createTopic("orders", 1);
         Running reader = new Running("consume", "orders", "--group", "g", "--from-beginning");
         until(() -> fake.groups.memberCount() == 1);
@@ -209,7 +209,7 @@ class ConsumeCommandTest {
     }
 
     @Test
-    void whatWasPrintedAndCannotBeCommittedIsAnError() throws InterruptedException {
+    void aFailureToCommitPrintedRecordsIsAnError() throws InterruptedException {
         fake.createTopic("orders", 1);
         write(0, "a");
         fake.groups.refuseCommits(ErrorCode.UNKNOWN_GROUP);
@@ -323,7 +323,7 @@ class ConsumeCommandTest {
     }
 
     @Test
-    void whatCanBeReadIsPrintedBeforeAPartitionWithoutALeaderIsWaitedFor() throws InterruptedException {
+    void readableRecordsArePrintedBeforeWaitingForALeaderlessPartition() throws InterruptedException {
         fake.createTopic("orders", 2);
         write(0, "a", "b");
         write(1, "c");

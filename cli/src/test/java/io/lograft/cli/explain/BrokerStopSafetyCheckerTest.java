@@ -52,7 +52,7 @@ class BrokerStopSafetyCheckerTest {
     }
 
     @Test
-    void aWholeClusterMissesNobody() {
+    void stoppingABrokerOfAHealthyClusterHasNoRisk() {
         assertThat(BrokerStopSafetyChecker.risks(2, topic(2, List.of(1, 2, 3)), quorum(0, 50, 50), List.of()))
                 .isEmpty();
     }

@@ -21,7 +21,7 @@ class InjectedFaultTypeTest {
     }
 
     @Test
-    void whatIsNoEventIsWrongUsage() {
+    void anUnknownEventIsAUsageError() {
         assertThat(run("perf", "failover", "--event", "kill-everybody"))
                 .startsWith("2 error: USAGE: --event is one of");
     }

@@ -229,7 +229,7 @@ class GroupCommandsTest {
 
     /** A group may be set up before it has ever had a member. */
     @Test
-    void aNewGroupStartsWhereItIsTold() {
+    void aNewGroupStartsAtTheGivenPosition() {
         assertThat(run("group", "reset-offsets", "fresh", "--to-latest", "--topic", "orders"))
                 .isZero();
         assertThat(fake.committed("fresh", ORDERS_1)).isEqualTo(10);

@@ -391,7 +391,7 @@ class ToolOutputTest {
     }
 
     @Test
-    void whatGoesWrongIsOneLineAndStatusOne() {
+    void aFailurePrintsOneLineAndExitsWithOne() {
         assertThat(run("kafka-topics.sh", "--lst")).isEqualTo(1);
         assertThat(err)
                 .startsWith("error: USAGE: --lst is not an option of kafka-topics.sh")

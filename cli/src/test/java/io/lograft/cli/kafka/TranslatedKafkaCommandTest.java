@@ -252,7 +252,7 @@ class TranslatedKafkaCommandTest {
                 "kafka-delete-records --offset-json-file other | other is not a JSON object with \"partitions\"",
                 "kafka-features describe | there is no kafka-features here, but kafka-acls",
             })
-    void whatHasNoMeaningHereIsNamedWithWhatToDo(String typed, String message) {
+    void anUnsupportedOptionIsRefusedWithAdvice(String typed, String message) {
         List<String> words = words(typed);
         assertThatThrownBy(() -> KafkaTools.translate(words.get(0), words.subList(1, words.size()), SURROUNDINGS))
                 .isInstanceOf(KafkaToolUsageException.class)

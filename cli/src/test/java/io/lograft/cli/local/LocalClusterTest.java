@@ -85,7 +85,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void whoStartsItElsewhereIsToldHowOtherCommandsFindIt() throws Exception {
+    void aStartOnAnotherPortPrintsTheBootstrapVariable() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
         assertThat(Main.run(

@@ -78,7 +78,7 @@ final class LocalStartRemoteStorageOptionsTest {
             --remote-storage history --remote-storage-region r | need --remote-storage s3://
             --remote-storage-region r                          | need --remote-storage s3://
             """)
-    void aMistakeIsToldByTheOptionsName(String line, String reason) {
+    void anErrorNamesTheInvalidOption(String line, String reason) {
         assertThatThrownBy(() -> settings(line)).hasMessageContaining(reason);
     }
 }

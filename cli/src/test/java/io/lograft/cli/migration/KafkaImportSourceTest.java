@@ -168,7 +168,7 @@ class KafkaImportSourceTest {
     }
 
     @Test
-    void whatIsPassedOverEndsWithItsSegment() throws IOException {
+    void skippingDamageResumesAtTheNextSegment() throws IOException {
         byte[] damaged = batch(5);
         damaged[damaged.length - 1]++;
         segment("a", "orders-0", 0, batch(0), damaged, batch(10));
@@ -179,7 +179,7 @@ class KafkaImportSourceTest {
     }
 
     @Test
-    void whatIsMissingIsNamed() throws IOException {
+    void damagedAndTieredRangesAreReportedAsGaps() throws IOException {
         Path cut = segment("a", "orders-0", 0, batch(0), batch(5));
         Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), batch(0).length + 4));
         segment("a", "tiered-0", 50, batch(50));

@@ -92,7 +92,7 @@ class PerfLatencyCommandTest {
 
     @Test
     @Tag("slow")
-    void whatIsAcknowledgedAndNeverReadIsMissing() {
+    void anAcknowledgedRecordThatIsNeverReadCountsAsMissing() {
         // With acks=none a record counts as acknowledged once it is sent.
         fake.faults(partition -> partition.partition() == 1 ? Fault.SILENCE : Fault.NONE);
 
@@ -135,7 +135,7 @@ class PerfLatencyCommandTest {
     }
 
     @Test
-    void aReaderThatCannotGoOnEndsTheRun() {
+    void aFailedReaderEndsTheRun() {
         ByteArrayOutputStream progressBytes = new ByteArrayOutputStream();
         PrintStream progressOut = new PrintStream(progressBytes, true, StandardCharsets.UTF_8);
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
@@ -154,7 +154,7 @@ class PerfLatencyCommandTest {
     }
 
     @Test
-    void anUnknownTopicIsSaid() {
+    void anUnknownTopicIsAnError() {
         assertThat(runOn("nope")).isEqualTo(1);
         assertThat(err).startsWith("error: UNKNOWN_TOPIC: ");
     }

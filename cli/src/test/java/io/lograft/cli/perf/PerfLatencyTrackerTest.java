@@ -62,7 +62,7 @@ class PerfLatencyTrackerTest {
     }
 
     @Test
-    void whatIsLostInTheWarmUpIsCountedThere() {
+    void recordsLostInTheWarmUpCountOnlyForTheWarmUp() {
         send(3);
         acknowledge(0, 1);
         ledger.failed(1, failure("first"));
@@ -78,7 +78,7 @@ class PerfLatencyTrackerTest {
     }
 
     @Test
-    void whatIsNotOfThisRunDoesNotCount() {
+    void foreignAndDamagedRecordsDoNotCountAsArrivals() {
         send(3);
         ledger.read(value(RUN + 1, 2), at(21));
         ledger.read(null, at(22));
@@ -136,7 +136,7 @@ class PerfLatencyTrackerTest {
     }
 
     @Test
-    void whatArrivesTooLateStaysMissing() {
+    void aRecordThatArrivesTooLateStaysMissing() {
         send(4);
         settle(0, WARM_UP);
         acknowledge(3, 40);

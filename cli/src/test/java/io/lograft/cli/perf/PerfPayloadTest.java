@@ -10,7 +10,7 @@ class PerfPayloadTest {
     private final PerfPayload payload = new PerfPayload();
 
     @Test
-    void whatIsWrittenIsIntactAndTellsRunAndSequence() {
+    void aWrittenPayloadIsIntactAndHoldsItsRunIdAndSequence() {
         for (int size = PerfPayload.SIZE_BYTES_MIN; size < 80; size++) {
             byte[] value = new byte[size];
             payload.write(-7, 1L << 33, value);

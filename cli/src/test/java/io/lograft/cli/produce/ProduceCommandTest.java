@@ -158,7 +158,7 @@ class ProduceCommandTest {
     }
 
     @Test
-    void textWhoseLinesEndWithCarriageReturnsIsToldHowToConvertThem() {
+    void inputWithCarriageReturnsAsLineEndsGetsAdviceOnConvertingThem() {
         assertThat(produce("a\rb\rc\r")).isZero();
         assertThat(err).contains("1 record written").contains("tr '\\r' '\\n'");
 
@@ -184,7 +184,7 @@ class ProduceCommandTest {
     }
 
     @Test
-    void whatConsumePrintsAsJsonIsTaken() {
+    void theJsonOutputOfConsumeIsAcceptedAsInput() {
         byte[] legacy = "k:\u00e9\nk:NULL\n".getBytes(StandardCharsets.ISO_8859_1);
         assertThat(produce(legacy, "--key-separator", ":", "--null-marker", "NULL", "--header", "h=1"))
                 .isZero();
@@ -264,7 +264,7 @@ class ProduceCommandTest {
     }
 
     @Test
-    void whatItWaitsForIsSaidOnce() throws Exception {
+    void theReasonForAStallIsPrintedOnce() throws Exception {
         fake.faults(partition -> Fault.NOT_ENOUGH_REPLICAS);
         ByteArrayOutputStream notes = new ByteArrayOutputStream();
         try (Lograft cluster = Lograft.connect(fake.bootstrap());

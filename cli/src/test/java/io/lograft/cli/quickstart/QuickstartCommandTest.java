@@ -32,7 +32,7 @@ class QuickstartCommandTest {
     }
 
     @Test
-    void whatIsNoTextIsRefused() {
+    void anEmptyOrBinaryFileIsRefused() {
         assertThatThrownBy(() -> lines("", StandardCharsets.UTF_8))
                 .isInstanceOf(CliFailure.class)
                 .hasMessageEndingWith(" is empty");

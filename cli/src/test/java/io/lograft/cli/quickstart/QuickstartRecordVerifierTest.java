@@ -52,7 +52,7 @@ class QuickstartRecordVerifierTest {
     }
 
     @Test
-    void whatIsMissingDoubledChangedOrOutOfOrderIsNamed() {
+    void missingDuplicateChangedAndReorderedLinesAreReported() {
         read(2, "a", "a 2");
         read(0, "a", "a 1");
         read(0, "a", "a 1");
@@ -80,7 +80,7 @@ class QuickstartRecordVerifierTest {
     }
 
     @Test
-    void whatTheKilledMemberHadReadMayComeOnceMoreAndNothingElse() {
+    void onlyLinesThatTheKilledMemberReadMayComeOnceMore() {
         audit.read(0, Optional.of("a"), "a 1", true);
         audit.read(2, Optional.of("a"), "a 2", true);
         assertThat(audit.hasOtherMemberRead()).isTrue();

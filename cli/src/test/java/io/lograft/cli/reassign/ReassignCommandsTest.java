@@ -115,7 +115,7 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void wrongUsageIsTold() {
+    void invalidArgumentsAreUsageErrors() {
         for (String[] wrong : List.of(
                 new String[] {},
                 new String[] {"plan", "--brokers", "1"},
@@ -210,7 +210,7 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void whatIsUnderWayIsShown() throws IOException {
+    void statusShowsARunningReassignment() throws IOException {
         assertThat(run("partition", "reassign", "status")).isZero();
         assertThat(out).isEqualTo("no reassignment is in progress\n");
         fake.hold();
@@ -243,7 +243,7 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void whatIsNotAsInTheFileFails() throws IOException {
+    void statusFailsIfTheAssignmentDiffersFromTheFile() throws IOException {
         Path plan = file(PROPOSAL);
         assertThat(run("-o", "json", "partition", "reassign", "status", "--file", plan.toString()))
                 .isEqualTo(1);
@@ -360,7 +360,7 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void aDecommissionThatTakesTooLongGoesOn() {
+    void movesContinueAfterADecommissionTimesOut() {
         fake.hold();
         assertThat(run("broker", "decommission", "1", "--timeout", "1")).isEqualTo(1);
         assertThat(err)
@@ -375,7 +375,7 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void whatHoldsAMoveUpIsTold() {
+    void decommissionNamesTheBrokerThatBlocksAMove() {
         fake.partition("orders", 0, 1, 3);
         fake.fence(3);
         fake.hold();

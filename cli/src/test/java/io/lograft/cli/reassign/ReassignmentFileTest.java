@@ -83,7 +83,7 @@ class ReassignmentFileTest {
                 "TOPIC  PARTITION; it is not JSON; save what \"partition reassign plan --output json\" prints",
                 "Current partition replica assignment; it is not JSON; save what"
             })
-    void whatIsWrongIsNamed(String text, String failure) throws IOException {
+    void anInvalidAssignmentFileIsRefusedWithTheCause(String text, String failure) throws IOException {
         write(text.replace('`', '"'));
         assertThatThrownBy(() -> ReassignmentFile.assignment(file.toString()))
                 .isInstanceOfSatisfying(
@@ -100,7 +100,7 @@ class ReassignmentFileTest {
                 "{`topics`:[{}]}; topics[0]: topic is missing",
                 "{`topics`:[{`topic`:`a`},{`topic`:`a`}]}; topics[1]: its topic is listed twice"
             })
-    void whatIsWrongWithTopicsIsNamed(String text, String failure) throws IOException {
+    void anInvalidTopicsFileIsRefusedWithTheCause(String text, String failure) throws IOException {
         write(text.replace('`', '"'));
         assertThatThrownBy(() -> ReassignmentFile.topics(file.toString())).hasMessage(file + ": " + failure);
     }
@@ -116,7 +116,7 @@ class ReassignmentFileTest {
     }
 
     @Test
-    void filesThatCannotBeReadAreToldInOneLine() throws IOException {
+    void aMissingUnreadableOrOversizedFileIsAOneLineError() throws IOException {
         assertThatThrownBy(() -> ReassignmentFile.assignment(file.toString()))
                 .isInstanceOf(CliFailure.class)
                 .hasMessage("there is no file " + file);

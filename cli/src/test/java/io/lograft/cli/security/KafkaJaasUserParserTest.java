@@ -135,7 +135,7 @@ class KafkaJaasUserParserTest {
             A { a.PlainLoginModule required user_broker-1="s3cret"; };          | is reserved
             A { a.PlainLoginModule required user_a="s3cret"; a.PlainLoginModule required user_a="x"; }; | different passwords
             """)
-    void whatCannotBeImportedIsNamedWithoutItsPassword(String text, String reason) {
+    void anEntryThatCannotBeImportedIsReportedWithoutItsPassword(String text, String reason) {
         assertThatThrownBy(() -> KafkaJaasUserParser.in(text))
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("s3cret");

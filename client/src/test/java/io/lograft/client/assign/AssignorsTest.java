@@ -47,7 +47,7 @@ class AssignorsTest {
     }
 
     @Test
-    void nobodyGetsNothing() {
+    void noMembersOrNoTopicsGiveAnEmptyAssignment() {
         for (Assignor assignor :
                 List.of(new RangeAssignor(), new RoundRobinAssignor(), new CooperativeStickyAssignor())) {
             assertThat(assignor.assign(Map.of("orders", 3), Map.of())).isEmpty();
@@ -58,7 +58,7 @@ class AssignorsTest {
 
     /** Kafka's fails at this: the topic was deleted, and made anew with fewer partitions. */
     @Test
-    void whatDoesNotExistAnyMoreIsNotKept() {
+    void anOwnedPartitionThatHasVanishedIsNotAssigned() {
         MemberSubscription before = MemberSubscription.of("orders")
                 .withOwned(List.of(new TopicPartition("orders", 0), new TopicPartition("orders", 7)), 3);
 

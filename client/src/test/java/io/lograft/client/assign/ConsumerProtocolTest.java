@@ -57,7 +57,7 @@ class ConsumerProtocolTest {
 
     /** User data and a rack are passed over, and so is what a version to come may append. */
     @Test
-    void whatIsNotKnownIsPassedOver() {
+    void unknownFieldsAndLaterVersionsAreIgnored() {
         Subscription full = new Subscription(
                 List.of("orders"),
                 ByteBuffer.wrap(new byte[] {1, 2, 3}),
@@ -112,7 +112,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    void whatDoesNotFitIsRefused() {
+    void anUnsupportedVersionOrOverlongTopicNameIsRefused() {
         assertThatThrownBy(() -> ConsumerProtocol.subscription(MemberSubscription.of("x"), 4))
                 .hasMessage("version 4 is not 0 to 3");
         assertThatThrownBy(() -> ConsumerProtocol.assignment(List.of(), -1)).hasMessage("version -1 is not 0 to 3");

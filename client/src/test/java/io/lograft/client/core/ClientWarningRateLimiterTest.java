@@ -11,7 +11,7 @@ class ClientWarningRateLimiterTest {
     private final ClientWarningRateLimiter troubles = new ClientWarningRateLimiter();
 
     @Test
-    void whatLastsIsToldOnceAndThenRarely() {
+    void aLastingProblemIsReportedOnceAndThenRarely() {
         assertThat(at(0, "a")).isEmpty();
         assertThat(at(ClientWarningRateLimiter.LASTING_MS, "a", "b")).containsExactly("a");
         assertThat(at(2 * ClientWarningRateLimiter.LASTING_MS, "a", "b")).containsExactly("b");
@@ -21,7 +21,7 @@ class ClientWarningRateLimiterTest {
     }
 
     @Test
-    void whatWasOverInBetweenBeginsAgain() {
+    void aProblemThatEndedInBetweenRestartsItsDelay() {
         at(0, "a");
         at(ClientWarningRateLimiter.LASTING_MS - 1);
 

@@ -245,7 +245,7 @@ class GroupsTest {
     }
 
     @Test
-    void whatIsRefusedIsSaidAtOnce() {
+    void refusedOperationsThrowWithTheirCause() {
         fake.group("g", "consumer", 2);
         fake.member("g", "m", ORDERS_0);
 

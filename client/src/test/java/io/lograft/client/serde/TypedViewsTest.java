@@ -159,7 +159,7 @@ class TypedViewsTest {
     }
 
     @Test
-    void whatCannotBeEncodedIsNotSent() {
+    void aRecordThatCannotBeSerializedIsNotSent() {
         Serializer<String> picky = (topic, text) -> {
             throw new IllegalStateException("no " + text);
         };
@@ -203,7 +203,7 @@ class TypedViewsTest {
     }
 
     @Test
-    void otherPartitionsGoOnAndNothingIsReadTwice() {
+    void aBadRecordBlocksNoOtherPartitionAndNothingIsReadTwice() {
         for (int i = 0; i < 10; i++) {
             sendLong(1, (long) i);
             if (i % 3 == 0) {

@@ -43,7 +43,7 @@ class BadInputTest {
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @TestFactory
-    Stream<DynamicTest> isRefusedAndHarmsNobody() throws Exception {
+    Stream<DynamicTest> badInputIsRefusedAndOtherClientsKeepWorking() throws Exception {
         brokers.start(directory, "min.insync.replicas=1", "default.replication.factor=1");
         Lograft cluster = Lograft.connect(brokers.bootstrap());
         open.add(cluster);

@@ -80,7 +80,7 @@ class PlainHttpTest {
     }
 
     @Test
-    void whatIsRefusedIsNotWritten() throws Exception {
+    void aRefusedRequestWritesNoRecord() throws Exception {
         operator.runs("topic create strict -p 1 -r 3 -c max.message.bytes=1000");
         operator.runs("topic create typed -p 1 -r 3 -c value.schema.validation=id");
         String path = "/topics/strict/records";

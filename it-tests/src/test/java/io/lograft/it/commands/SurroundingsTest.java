@@ -101,7 +101,7 @@ class SurroundingsTest {
 
     @Test
     @Tag("long")
-    void whoWantsTheFirstLineOnlyNeedNotWaitForAnotherRecord() throws Exception {
+    void consumePipedToHeadEndsWithoutAnotherRecord() throws Exception {
         run("printf '1\\n2\\n3\\n' | L produce t").orFail();
         assertThat(run("L consume t --from-beginning | head -n 1").orFail()).isEqualTo("1\n");
         assertThat(run("cat größe/log/broker.out").orFail())
@@ -134,7 +134,7 @@ class SurroundingsTest {
 
     @Test
     @Tag("long")
-    void aPersonIsAskedBeforeOffsetsMoveAndToldThatKeysDo() throws Exception {
+    void resettingOffsetsAsksForConfirmationAndAddingPartitionsWarnsOfKeys() throws Exception {
         run("echo 1 | L produce t; L consume t --group g --until-end").orFail();
         String reset = " | script -qec '" + Shell.ROOT.resolve("bin/lograft")
                 + " group reset-offsets g --to-earliest' /dev/null";

@@ -56,7 +56,7 @@ class DiskFullTest {
 
     @Test
     @Tag("long")
-    void aFullBrokerRefusesWritesServesReadsAndGoesOnOnceThereIsRoom() throws Exception {
+    void aFullBrokerRefusesWritesServesReadsAndResumesOnceThereIsRoom() throws Exception {
         mountLogs(1);
         one.start(directory);
         try (Lograft cluster = Lograft.connect(one.bootstrap())) {
@@ -91,7 +91,7 @@ class DiskFullTest {
     }
 
     @Test
-    void aClusterWithAFullBrokerGoesOnAndTheBrokerCatchesUpOnceThereIsRoom() throws Exception {
+    void aClusterWithAFullBrokerKeepsWorkingAndTheBrokerCatchesUpOnceThereIsRoom() throws Exception {
         mountLogs(2);
         // Replicas must stay on the disk that fills up.
         three.start(directory, "balance.mode=off");

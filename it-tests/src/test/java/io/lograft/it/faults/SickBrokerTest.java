@@ -67,7 +67,7 @@ class SickBrokerTest {
     Path directory;
 
     @Test
-    void writesGoOnBesideAHungOrSlowDiskAndTheToolsNameIt() throws Exception {
+    void writesContinueBesideAHungOrSlowDiskAndTheToolsNameIt() throws Exception {
         brokers.start(directory, SETTINGS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 KafkaProducer<String, String> kafka = kafkaProducer(Map.of())) {
@@ -185,7 +185,7 @@ class SickBrokerTest {
     @Test
     @Tag("root")
     @Tag("long")
-    void transactionsGoOnWhileALinkIsBrokenOneWay() throws Exception {
+    void transactionsCommitWhileALinkIsBrokenOneWay() throws Exception {
         brokers.start(directory, SETTINGS);
         // These ids have three different coordinators.
         List<KafkaProducer<String, String>> producers = Stream.of("a", "b", "c")

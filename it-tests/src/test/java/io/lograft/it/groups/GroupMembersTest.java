@@ -75,7 +75,7 @@ class GroupMembersTest {
 
     @Test
     @Order(1)
-    void theOthersTakeOverFromAKilledMemberAndNewOnesDisturbNobody() throws Exception {
+    void theOthersTakeOverFromAKilledMemberAndNewMembersDoNotDisturbThem() throws Exception {
         join(launch(3));
         load = RecordLoad.start(cluster, TOPIC, LOAD);
         awaitAllOwned();
@@ -157,7 +157,7 @@ class GroupMembersTest {
     @Test
     @Order(2)
     @Tag("long")
-    void aRollingRestartLosesNoOffsetAndStopsNobodyForLong() throws Exception {
+    void aRollingRestartLosesNoOffsetAndPausesNoPartitionForLong() throws Exception {
         join(launch(3));
         load = RecordLoad.start(cluster, TOPIC, LOAD);
         awaitAllOwned();

@@ -72,7 +72,7 @@ class StaticMemberTest {
 
     @ParameterizedTest
     @EnumSource(GroupProtocol.class)
-    void whoComesBackGetsItsPartitionsAndNobodyElseNoticesAnything(GroupProtocol protocol) {
+    void aReturningMemberGetsItsPartitionsBackWithoutARebalance(GroupProtocol protocol) {
         Consumer stays = member(protocol, "one");
         Consumer goes = member(protocol, "two");
         pollUntil(List.of(stays, goes), () -> half(stays) && half(goes));
@@ -98,7 +98,7 @@ class StaticMemberTest {
     @ParameterizedTest
     @EnumSource(GroupProtocol.class)
     @Tag("long")
-    void whoDoesNotComeBackLosesItsPartitionsAfterItsSession(GroupProtocol protocol) {
+    void aMemberThatDoesNotReturnLosesItsPartitionsAfterItsSession(GroupProtocol protocol) {
         Consumer stays = member(protocol, "one");
         Consumer goes = member(protocol, "two");
         pollUntil(List.of(stays, goes), () -> half(stays) && half(goes));

@@ -100,7 +100,7 @@ class FirstUseTest {
     }
 
     @Test
-    void whatOneBrokerHasCreatedCanBeUsedAtOnceAtAnother() throws Exception {
+    void aTopicCreatedAtOneBrokerCanBeUsedAtOnceAtAnother() throws Exception {
         brokers.start(directory);
         try (Lograft cluster = Lograft.connect(brokers.address(1));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaAddress(1)))) {

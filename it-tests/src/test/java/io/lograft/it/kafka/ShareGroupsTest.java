@@ -78,7 +78,7 @@ class ShareGroupsTest {
     }
 
     @Test
-    void aKeyWaitsForItsFirstRecordWhileOtherKeysGoOn() throws Exception {
+    void aKeyWaitsForItsFirstRecordWhileOtherKeysAreDelivered() throws Exception {
         queue("ordered", Map.of("share.order", "key"));
         write("ordered", "a1");
 

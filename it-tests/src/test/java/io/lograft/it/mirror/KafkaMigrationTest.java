@@ -86,7 +86,7 @@ class KafkaMigrationTest {
     }
 
     @Test
-    void recordsGroupsAndStreamsGoOnWhereTheyWere() throws Exception {
+    void recordsGroupsAndStreamsResumeWhereTheyWere() throws Exception {
         ExampleClients.buildOrSkip("java");
         Path files = Files.createDirectory(directory.resolve("files"));
         Files.writeString(files.resolve("old.properties"), kafka.clientProperties(RealKafka.PASSWORD));
@@ -148,7 +148,7 @@ class KafkaMigrationTest {
     }
 
     @Test
-    void flinkGoesOnFromItsCheckpoint() throws Exception {
+    void flinkResumesFromItsCheckpoint() throws Exception {
         ExampleClients.buildOrSkip("flink");
         oneBroker.start(directory.resolve("brokers"), MirrorChecks.SETTINGS);
         lograft(oneBroker, "mirror create old --from " + kafka.address()).orFail();

@@ -35,7 +35,7 @@ class ComposeFileTest {
         "127.0.0.1, 7402, false, false",
         "0.0.0.0, 7402, true, true"
     })
-    void theConsoleTakesChangesOnlyOnLoopbackUnlessItIsTold(String address, String port, String told, String expected)
+    void theConsoleAcceptsChangesOnlyOnLoopbackByDefault(String address, String port, String told, String expected)
             throws Exception {
         Shell shell = Shell.inRoot()
                 .with("PUBLISHED_AT", address)

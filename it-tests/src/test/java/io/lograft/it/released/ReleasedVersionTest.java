@@ -77,7 +77,7 @@ class ReleasedVersionTest {
 
     @ParameterizedTest
     @MethodSource("io.lograft.it.released.Release#all")
-    void dataOpenAndProgramsGoOnWithTodaysSdk(Release release) throws Exception {
+    void releasedDataOpensAndReleasedProgramsRunWithTodaysSdk(Release release) throws Exception {
         broker.start(directory, unpack(release));
 
         runPrograms(release, ClusterProcesses.todaysClassPath());
@@ -108,14 +108,14 @@ class ReleasedVersionTest {
     }
 
     @Test
-    void programsGoOnWithTheSdkOfTheLastRelease() throws IOException {
+    void programsRunWithTheSdkOfTheLastRelease() throws IOException {
         runProgramsWithTheirOwnSdk(Release.last());
     }
 
     @ParameterizedTest
     @MethodSource("io.lograft.it.released.Release#older")
     @Tag("long")
-    void programsGoOnWithTheSdkOfAnOlderRelease(Release release) throws IOException {
+    void programsRunWithTheSdkOfAnOlderRelease(Release release) throws IOException {
         runProgramsWithTheirOwnSdk(release);
     }
 

@@ -48,7 +48,7 @@ class SchemaRegistryTest {
     }
 
     @Test
-    void whatOneBrokerAcknowledgesTheOthersServeAtOnce() throws IOException {
+    void aSchemaRegisteredAtOneBrokerIsServedByTheOthersAtOnce() throws IOException {
         for (int round = 0; round < 12; round++) {
             String schema = labelled("at once " + round + (round == 0 ? "x".repeat(900_000) : ""));
             int id = at(1 + round % 3).register("at%2Fonce", schema).id();

@@ -109,7 +109,7 @@ class ApplyTest {
     }
 
     @Test
-    void whatABrokerWouldRefuseChangesNothing() throws IOException {
+    void aFileThatABrokerWouldRefuseChangesNothing() throws IOException {
         admin.runs("broker config --set topic.policy.partitions.max=8");
         for (String refused : List.of("{name: late, replicas: 2}", "{name: late, partitions: 9}")) {
             String file = file("topics:\n- name: early\n- " + refused);

@@ -106,7 +106,7 @@ abstract class KafkaMatrix {
     }
 
     @Test
-    void eachRequestLetsInWhoBelongsAndNobodyElse() throws Exception {
+    void eachRequestAdmitsExactlyTheAuthorizedCallers() throws Exception {
         TopicId id = Matrix.prepare(cluster);
         holders = Matrix.holders(cluster);
         ApiVersionsResponseData told =

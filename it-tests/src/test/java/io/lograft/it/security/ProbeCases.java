@@ -31,7 +31,7 @@ abstract class ProbeCases {
     }
 
     @Test
-    void aViewerIsToldWhichRightsAreMissing() throws Exception {
+    void theErrorForAViewerNamesTheMissingRights() throws Exception {
         Path files = cluster.userWithTopic("looker");
         cluster.operator.runs("security role add viewer looker");
         cluster.settle();

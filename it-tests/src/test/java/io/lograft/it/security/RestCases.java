@@ -77,7 +77,7 @@ abstract class RestCases {
     }
 
     @Test
-    void theConsolesCookieSignsNobodyIn() throws Exception {
+    void theConsolesCookieDoesNotAuthenticateRestRequests() throws Exception {
         Path jar = cluster.root.resolve("cookies");
         cluster.userWithTopic("rest-cookie");
         String console = "https://" + cluster.brokers.httpAddress(2);

@@ -151,7 +151,7 @@ abstract class RpcMatrix {
     }
 
     @Test
-    void eachMethodLetsInWhoBelongsAndNobodyElse() throws Exception {
+    void eachMethodAdmitsExactlyTheAuthorizedCallers() throws Exception {
         String id = '"' + TextFormat.escapeBytes(WireBytes.topicId(Matrix.prepare(cluster))) + '"';
         Map<Matrix.Who, Path> holders = Matrix.holders(cluster);
         Map<Matrix.Who, List<Channel>> ways = new EnumMap<>(Matrix.Who.class);
@@ -211,7 +211,7 @@ abstract class RpcMatrix {
     }
 
     @Test
-    void nobodyIsTakenForABrokerOrAnotherUserAtTheirWord() throws Exception {
+    void aCallerCannotClaimToBeABrokerOrAnotherUser() throws Exception {
         Metadata asAdmin = new Metadata();
         asAdmin.put(CallHeaders.ON_BEHALF_OF, "CERTIFICATE 127.0.0.1 admin");
         Metadata asBroker = new Metadata();

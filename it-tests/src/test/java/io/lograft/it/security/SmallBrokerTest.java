@@ -101,7 +101,7 @@ final class SmallBrokerTest {
 
     @Test
     @Tag("long")
-    void strangersAtEveryPortShutNobodyOutAndAreClosed() throws Exception {
+    void unauthenticatedConnectionsAtEveryPortAreClosedAndOtherUsersAreServed() throws Exception {
         List<Socket> newest = new ArrayList<>();
         for (int port = 0; port < 4; port++) {
             Socket socket = null;
@@ -247,7 +247,7 @@ final class SmallBrokerTest {
     }
 
     @Test
-    void aUserWhoFillsAllBudgetsAtOnceEndsNoBrokerAndShutsNobodyOut() throws Exception {
+    void aUserWhoFillsAllBudgetsAtOnceStopsNeitherTheBrokerNorOtherUsers() throws Exception {
         operator.runs("topic create greedy-all -p 1");
         operator.runs("topic create greedy-plain -p 1");
         try (var kafka = new KafkaProducer<>(zipping(), new ByteArraySerializer(), new ByteArraySerializer())) {

@@ -97,7 +97,7 @@ abstract class SubnetCases {
     }
 
     @Test
-    void whatCouldNeverMatchIsRefusedInBothProtocols() throws Exception {
+    void anAclThatCanNeverMatchIsRefusedInBothProtocols() throws Exception {
         AclBinding good = denial("User:vain", "127.0.0.3", "vain");
         List<AclBinding> all = List.of(
                 good,

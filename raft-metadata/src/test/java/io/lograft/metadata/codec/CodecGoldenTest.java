@@ -202,7 +202,7 @@ final class CodecGoldenTest {
     }
 
     @Test
-    void whatIsNotKnownIsNamed() {
+    void anUnknownFieldIsRefusedWithItsNumber() {
         byte[] newCommand = StoredCommand.newBuilder()
                 .setUnknownFields(unknownField(99))
                 .build()
@@ -226,7 +226,7 @@ final class CodecGoldenTest {
     }
 
     @Test
-    void whatIsNoMessageOrHasImpossibleValuesIsRefused() {
+    void malformedBytesAndImpossibleValuesAreRefused() {
         assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(new byte[] {1, 2, 3}))
                 .isInstanceOf(UnknownMetadataFormatException.class);
         assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(new byte[0]))

@@ -30,7 +30,7 @@ final class MetadataCommandSplitterTest {
     }
 
     @Test
-    void whatFitsStaysOneCommand() {
+    void aSmallCommandIsNotSplit() {
         assertThat(MetadataCommandSplitter.of(assignments(100), MetadataCommandSplitterTest::assign))
                 .containsExactly(assignments(100));
         assertThat(MetadataCommandSplitter.of(assignments(1), MetadataCommandSplitterTest::assign))
@@ -40,7 +40,7 @@ final class MetadataCommandSplitterTest {
     /** As many replicas as a broker may have. */
     @Test
     @Tag("slow")
-    void whatDoesNotIsSplitInOrder() {
+    void anOversizedCommandIsSplitInOrder() {
         List<DirectoryAssignment> all = assignments(80_000);
         List<List<DirectoryAssignment>> parts = MetadataCommandSplitter.of(all, MetadataCommandSplitterTest::assign);
         assertThat(parts.stream().flatMap(List::stream)).containsExactlyElementsOf(all);

@@ -82,7 +82,7 @@ final class AlterTopicSettingsHandlerTest {
     }
 
     @Test
-    void whatIsUnknownFixedOrContradictoryIsRefusedAsAWhole() {
+    void anUnknownFixedOrContradictorySettingRefusesTheWholeChange() {
         assertRefused(ErrorCode.UNKNOWN_TOPIC, alter("nothing", Map.of(), List.of()));
         assertRefused(ErrorCode.INVALID_CONFIG, alter("orders", Map.of("retention.mss", "1"), List.of()));
         assertRefused(ErrorCode.INVALID_CONFIG, alter("orders", Map.of("retention.ms", "soon"), List.of()));
@@ -114,7 +114,7 @@ final class AlterTopicSettingsHandlerTest {
     }
 
     @Test
-    void whoLeftASetThatIsLargeEnoughUnderTheNewMinimumIsNotEligibleAnyMore() {
+    void loweringTheMinimumToTheIsrSizeClearsTheEligibleReplicas() {
         world.propose(world.proposal(FIRST, 1));
         assertThat(world.partition(FIRST).eligible()).isEqualTo(ids(2, 3));
         alter("orders", Map.of("min.insync.replicas", "1"), List.of());

@@ -92,7 +92,7 @@ final class BrokerRegistrationHandlerTest {
     }
 
     @Test
-    void registeringAnewEndsDraining() {
+    void registeringAgainEndsDraining() {
         world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
         assertThat(broker(1).draining()).isTrue();
         world.register(1);

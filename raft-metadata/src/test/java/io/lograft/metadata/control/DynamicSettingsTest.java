@@ -26,7 +26,7 @@ final class DynamicSettingsTest {
     private final MetadataWorld world = MetadataWorld.withBrokers(2);
 
     @Test
-    void whatIsSetForAllBrokersHoldsForTopicsWithoutTheirOwn() {
+    void clusterWideSettingsApplyToTopicsWithoutTheirOwn() {
         assertThat(set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "1000").isOk())
                 .isTrue();
         assertThat(set(SettingsOwner.ALL_BROKERS, "log.segment.bytes", "2048").isOk())

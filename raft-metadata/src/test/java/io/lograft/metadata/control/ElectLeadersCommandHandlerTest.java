@@ -48,7 +48,7 @@ final class ElectLeadersCommandHandlerTest {
     }
 
     @Test
-    void anUncleanElectionIsRefusedWhereSomebodyLeadsOrNobodyLives() {
+    void anUncleanElectionIsRefusedIfThereIsALeaderOrNoLiveReplica() {
         MetadataCommandReply led = elect(PartitionElectionKind.UNCLEAN);
         assertThat(led.error()).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED);
         assertThat(led.message()).contains("orders-0", "broker 1");
@@ -60,7 +60,7 @@ final class ElectLeadersCommandHandlerTest {
     }
 
     @Test
-    void theFirstLiveReplicaInAssignmentTakesOverWhereNobodyReportedWhatItHas() {
+    void theFirstLiveReplicaInTheAssignmentIsElectedIfNoneReportedItsLogEnd() {
         world.propose(world.proposal(id, 1));
         world.propose(world.proposal(id, 1, 3));
         world.fence(1, 3);
@@ -107,7 +107,7 @@ final class ElectLeadersCommandHandlerTest {
     }
 
     @Test
-    void whoWasInSyncAndComesBackLaterIsAFollowerOutsideBothSets() {
+    void aFormerIsrMemberThatReturnsAfterAnUncleanElectionIsAnOutOfSyncFollower() {
         world.propose(world.proposal(id, 1));
         world.propose(world.proposal(id, 1, 3));
         world.fence(1, 3);

@@ -39,14 +39,14 @@ final class LeaderAndIsrSelectorTest {
     }
 
     @Test
-    void whoLeavesBelowTheMinimumIsEligible() {
+    void aReplicaThatLeavesAnIsrAtTheMinimumIsEligible() {
         world.fence(1);
         world.fence(2);
         assertState(3, ids(3), ids(2));
     }
 
     @Test
-    void whoLeavesInTheChangeThatCrossesTheMinimumIsEligible() {
+    void allReplicasThatLeaveInTheChangeThatCrossesTheMinimumAreEligible() {
         world.fence(2, 3);
         assertState(1, ids(1), ids(2, 3));
     }
@@ -126,7 +126,7 @@ final class LeaderAndIsrSelectorTest {
     }
 
     @Test
-    void aDrainingBrokerStaysWhereNobodyElseLives() {
+    void aDrainingBrokerStaysLeaderIfNoOtherReplicaIsLive() {
         world.fence(2, 3);
         world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
         assertState(1, ids(1), ids(2, 3));

@@ -18,7 +18,7 @@ final class ManualAssignmentValidatorTest {
     private final MetadataWorld world = MetadataWorld.withBrokers(4);
 
     @Test
-    void replicasAreWhereSomebodyWantsThem() {
+    void replicasArePlacedAsAssigned() {
         assertThat(create("3,1", "4,3"))
                 .isEqualTo(MetadataCommandReply.ok(new MetadataCommandReply.TopicOutcome(new TopicId(9, 9), 2, 2)));
         assertThat(add(3, "2,4").isOk()).isTrue();
@@ -28,7 +28,7 @@ final class ManualAssignmentValidatorTest {
     }
 
     @Test
-    void whatCannotBeIsRefused() {
+    void anImpossibleAssignmentIsRefused() {
         world.fence(4);
         assertThat(create().error()).isEqualTo(ErrorCode.INVALID_PARTITION_COUNT);
         assertThat(create("").error()).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR);

@@ -73,7 +73,7 @@ final class MetadataCommandDispatcherTest {
     }
 
     @Test
-    void whatIsLeftOpenComesFromTheDefaults() {
+    void omittedPartitionAndReplicaCountsComeFromTheDefaults() {
         world.submit(create("orders", 0, 0, Map.of()));
         assertThat(world.topic("orders").orElseThrow().partitions()).hasSize(1);
         assertThat(world.topic("orders").orElseThrow().replicationFactor()).isEqualTo(3);
@@ -123,7 +123,7 @@ final class MetadataCommandDispatcherTest {
     }
 
     @Test
-    void aDeletedTopicIsGoneAndOneMadeAnewSharesNothing() {
+    void aDeletedTopicIsGoneAndARecreatedOneSharesNothingWithIt() {
         world.submit(create("orders", 2, 3, Map.of()));
         assertRefused(
                 ErrorCode.UNKNOWN_TOPIC, new MetadataCommand.DeleteTopic("orders", Optional.of(new TopicId(9, 9))));

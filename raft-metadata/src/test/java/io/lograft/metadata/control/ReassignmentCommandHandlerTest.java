@@ -81,7 +81,7 @@ final class ReassignmentCommandHandlerTest {
     }
 
     @Test
-    void aLeaderThatStaysBeginsAnewWhereAReplicaLeaves() {
+    void removingAReplicaRaisesTheEpochOfALeaderThatStays() {
         topicOfThree();
         int epoch = partition().leaderEpoch();
         reassign(1, 2);
@@ -132,7 +132,7 @@ final class ReassignmentCommandHandlerTest {
     }
 
     @Test
-    void whoIsGoneIsReplaced() {
+    void aFencedReplicaCanBeReplaced() {
         topicOfThree();
         world.fence(1);
         assertThat(reassign(4, 2, 3).isOk()).isTrue();
@@ -187,7 +187,7 @@ final class ReassignmentCommandHandlerTest {
     }
 
     @Test
-    void aHandOverToWhoeverIsTheWholeTargetEndsIt() {
+    void aHandOverToTheOnlyTargetReplicaCompletesTheReassignment() {
         topicOfThree();
         world.fence(2, 3);
         reassign(2);
@@ -294,7 +294,7 @@ final class ReassignmentCommandHandlerTest {
     }
 
     @Test
-    void itWaitsForSomebodyOfTheTargetWhoIsFitToLead() {
+    void aReassignmentWaitsForATargetReplicaThatCanLead() {
         topicOfThree();
         reassign(4);
         world.submit(new DrainBroker(world.ref(4)));

@@ -105,7 +105,7 @@ class RestartElectionTest {
     }
 
     @Test
-    void nobodyIsAwaitedOnceAllMembersHaveReported() {
+    void theElectionDoesNotWaitOnceAllMembersHaveReported() {
         world.fence(3);
         world.propose(world.proposal(id, 1, 2));
         world.fence(1, 2);
@@ -152,7 +152,7 @@ class RestartElectionTest {
     }
 
     @Test
-    void whatAWinnerHasAppendedDoesNotOutrankCommittedRecords() {
+    void aWinnersLaterAppendsDoNotOutrankCommittedRecords() {
         electAfterWait(1);
         world.start(
                 1, new LostReplica(id, LostReplica.Cause.RESTART, partition().leaderEpoch(), SHORT_END + 1));

@@ -25,7 +25,7 @@ final class ManyFormationsTest {
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     @Tag("slow")
-    void aNewQuorumGoesOnWithoutAnyOneOfItsVoters() throws Exception {
+    void aNewQuorumSurvivesTheLossOfAnyOneVoter() throws Exception {
         long contested = 0;
         for (int start = 0; start < STARTS; start++) {
             QuorumTimings timings = start % 2 == 0 ? QuorumTimings.several() : AT_ONCE;

@@ -82,7 +82,7 @@ final class MetadataQuorumTest {
 
     /** The first version had both in one directory where it was told so, and the log directory's file took the place of ours. */
     @Test
-    void metadataInALogDirectoryMoveOutAndGoOnAsTheSameQuorum() throws Exception {
+    void metadataMovedOutOfALogDirectoryContinuesAsTheSameQuorum() throws Exception {
         BrokerId one = new BrokerId(1);
         try (TestVoters voters = new TestVoters(dir, 1, ONE, LIMITS)) {
             voters.startAll();
@@ -138,7 +138,7 @@ final class MetadataQuorumTest {
     }
 
     @Test
-    void threeVotersAgreeAndANewLeaderGoesOnAfterTheOldOneIsGone() throws Exception {
+    void threeVotersAgreeAndANewLeaderTakesOverAfterTheOldOneIsGone() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, THREE, LIMITS)) {
             voters.startAll();
             int first = voters.awaitController();

@@ -45,7 +45,7 @@ final class QuorumFormationTest {
     }
 
     @Test
-    void joinsTheQuorumThatItWasFormedWithWhoeverIsMissing() {
+    void aVoterJoinsTheQuorumThatItWasFormedWithThoughAnotherIsMissing() {
         Map<BrokerId, Report> reports = Map.of(new BrokerId(2), new Report(TWO, List.of(ONE, TWO, THREE), List.of()));
         assertThat(QuorumFormation.decide(ONE, ADDRESSES, reports))
                 .isEqualTo(new Outcome.Formed(List.of(ONE, TWO, THREE)));

@@ -35,7 +35,7 @@ final class RaftTermConfirmationTest {
     }
 
     @Test
-    void onlyVoterAsksNobody() {
+    void aSingleVoterConfirmsWithoutAsking() {
         quorum = new Quorum("a", true, 7, Set.of("a"), Set.of());
         assertThat(begin("first").confirmed()).containsExactly("first");
         assertThat(open).isEmpty();

@@ -80,7 +80,7 @@ final class VoterMembershipTest {
     }
 
     @Test
-    void newcomerThatIsNotThereIsNotAddedAndTheQuorumGoesOn() throws Exception {
+    void absentNewcomerIsNotAddedAndTheQuorumKeepsWorking() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 1, 2, TIMINGS, LIMITS)) {
             voters.startAll();
             MetadataQuorum quorum = voters.controller();
@@ -97,7 +97,7 @@ final class VoterMembershipTest {
     }
 
     @Test
-    void removedVoterThatComesBackDisturbsNobodyAndCanBeAddedUnderAnotherName() throws Exception {
+    void removedVoterThatComesBackDoesNotDisturbTheQuorumAndCanBeAddedUnderAnotherName() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, LIMITS)) {
             voters.startAll();
             int leader = voters.awaitController();
@@ -153,7 +153,7 @@ final class VoterMembershipTest {
     }
 
     @Test
-    void quorumOfOneHasNobodyToHandOverTo() throws Exception {
+    void aSingleVoterCannotTransferLeadership() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 1, QuorumTimings.single(), LIMITS)) {
             voters.startAll();
             MetadataQuorum quorum = voters.controller();

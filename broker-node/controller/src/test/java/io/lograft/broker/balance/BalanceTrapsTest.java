@@ -224,7 +224,7 @@ final class BalanceTrapsTest {
     }
 
     @Test
-    void whatStaysIsExplained() {
+    void blockedMovesHaveAnExplanation() {
         trap(BalanceMistake.HOLDUPS_ARE_NOT_TOLD, "without an explanation", "---", cluster -> {
             cluster.topic(3, 3, 30 * GB, 0);
             cluster.kill(3);

@@ -18,7 +18,7 @@ class BrokerClockSkewDetectorTest {
     }
 
     @Test
-    void mostClocksAreRightWhoeverIsTheController() {
+    void theMajorityOfClocksOutvotesOneSkewedClock() {
         record(1, WALL_MS + TEN_DAYS_MS, 1_000);
         record(2, WALL_MS, 1_000);
         record(3, WALL_MS + 50, 1_100);

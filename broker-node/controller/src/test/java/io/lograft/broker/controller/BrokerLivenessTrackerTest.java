@@ -137,7 +137,7 @@ final class BrokerLivenessTrackerTest {
     }
 
     @Test
-    void aShortWaitForTheSocketsGivesNobodyMoreTime() {
+    void aShortControllerStallDoesNotDelayFencing() {
         liveness.controllerStalled(3_000, 3_300);
         assertThat(fencedAt(3_000)).containsExactly(ONE, TWO);
     }
@@ -170,7 +170,7 @@ final class BrokerLivenessTrackerTest {
     }
 
     @Test
-    void aBrokerAtWhosePortNobodyListensIsFencedAtOnce() {
+    void aBrokerWithABrokenStreamAndARefusedProbeIsFencedAtOnce() {
         openBoth();
         liveness.probeRefused(ONE, 900);
         assertThat(fencedAt(900)).as("its stream is open").isEmpty();

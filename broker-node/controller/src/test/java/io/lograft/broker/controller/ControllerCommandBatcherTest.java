@@ -41,7 +41,7 @@ final class ControllerCommandBatcherTest {
     }
 
     @Test
-    void whatComesWhileACommandIsUnderWayIsInTheNext() {
+    void changesThatArriveDuringACommandAreBatchedIntoTheNext() {
         batches.add(null, List.of(wish(0, 1)));
         batches.add(null, List.of(wish(1, 1), wish(2, 1)));
         assertThat(commands).hasSize(1);

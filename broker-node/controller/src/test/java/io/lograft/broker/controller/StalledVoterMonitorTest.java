@@ -46,7 +46,7 @@ final class StalledVoterMonitorTest {
     }
 
     @Test
-    void aLeaderThatHasJustBeenDeposedCallsNobodySilent() {
+    void aDeposedLeaderReportsNoStalledVoter() {
         look(0, true);
         watch.observe(
                         new QuorumStatus(
@@ -97,7 +97,7 @@ final class StalledVoterMonitorTest {
     }
 
     @Test
-    void aStallIsToldOnceThenLeadershipMovesOnceThenAReplacementIsAskedFor() {
+    void aStallCausesOneAlarmThenOneLeadershipTransferThenAReplacementRequest() {
         look(0, true);
         committed = 101;
         looks(1_000, 60_000, true);

@@ -40,12 +40,12 @@ final class UnreachableControllerDetectorTest {
     }
 
     @Test
-    void aLeaderWhomNobodyReachesHandsOverAndWaitsLongerEachTime() {
+    void anUnreachableLeaderHandsOverWithGrowingBackoff() {
         assertThat(handOvers(15_000, true, false, true)).containsExactly(2_000L, 6_000L, 14_000L);
     }
 
     @Test
-    void theTimeBeginsAnewWithEachElection() {
+    void eachElectionRestartsTheTimeout() {
         assertThat(handOvers(1_750, true, false, true)).isEmpty();
         assertThat(handOvers(250, false, false, true)).isEmpty();
         assertThat(handOvers(2_250, true, false, true)).containsExactly(2_000L);

@@ -90,7 +90,7 @@ final class VoterChangeValidatorTest {
     }
 
     @Test
-    void whoHasLostItsDirectoryIsToldWhatToDo() {
+    void addingAVoterThatLostItsDirectoryAdvisesReplaceVoter() {
         Optional<MetadataCommandReply> refusal = VoterChangeValidator.refuseAdding(
                 new BrokerId(3),
                 quorum(leader(), voter(2, 1_000, ANSWERS), voter(3, 900, SILENT)),

@@ -53,7 +53,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void whatItSaysOfAGroupIsACopy() {
+    void theReturnedOffsetsOfAGroupAreACopy() {
         offsets.replay(committed("a", ORDERS, 0, 5, 1), Long.MIN_VALUE);
         offsets.of("a").clear();
         assertThat(offsets.hasAny("a")).isTrue();

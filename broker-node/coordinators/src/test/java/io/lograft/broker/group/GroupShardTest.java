@@ -200,7 +200,7 @@ class GroupShardTest {
     // ---- commits and fetches
 
     @Test
-    void offsetsMayBeCommittedFromOutsideWhereNobodyReads() {
+    void aNonMemberMayCommitOffsetsToAGroupWithoutMembers() {
         assertThat(commitFromOutside("g", orders(0, 7), orders(1, 8)))
                 .isEqualTo(new GroupReply.Committed(List.of(
                         new CommitResult(new PartitionId(ORDERS, 0), ErrorCode.NONE, ""),
@@ -354,7 +354,7 @@ class GroupShardTest {
     // ---- describe, list, delete
 
     @Test
-    void anUnknownGroupIsSaidToBeUnknown() {
+    void describingOrDeletingAnUnknownGroupFailsWithUnknownGroup() {
         assertRefused(ask(new Describe("g")), ErrorCode.UNKNOWN_GROUP, "'g'");
         assertRefused(ask(new Delete("g")), ErrorCode.UNKNOWN_GROUP, "'g'");
         assertThat(shard.list()).isEmpty();
@@ -519,7 +519,7 @@ class GroupShardTest {
 
     /** Records of a coordinator whose clock was behind say that they are old. */
     @Test
-    void whatWasWrittenUnderAWrongClockIsNotOldOnceTheClockIsRight() {
+    void offsetsWrittenUnderAWrongClockDoNotExpireEarlyOnceItIsCorrected() {
         wallShiftMs = -10 * RETENTION_MS;
         commitFromOutside("g", orders(0, 7));
         heartbeat("left", "m", ConsumerHeartbeat.JOINING);
@@ -594,7 +594,7 @@ class GroupShardTest {
     }
 
     @Test
-    void theNextDeadlineIsThatOfTheFirstGroupAndOnlyGroupsThatAreDueAreTold() {
+    void theNextDeadlineIsTheEarliestOfAllGroupsAndOnlyDueGroupsAreTicked() {
         heartbeat("a", "m", ConsumerHeartbeat.JOINING);
         heartbeat("b", "m", ConsumerHeartbeat.JOINING);
         PlainConsumerGroup first = consumerGroups.get(0);
@@ -611,7 +611,7 @@ class GroupShardTest {
     }
 
     @Test
-    void offsetsOfDeletedTopicsAreRemovedAndGroupsAreTold() {
+    void offsetsOfDeletedTopicsAreRemovedAndGroupsAreNotified() {
         heartbeat("g", "m", ConsumerHeartbeat.JOINING);
         commitFromOutside("h", orders(0, 7), new OffsetCommit(new PartitionId(RETURNS, 1), 3, -1, ""));
         catalog = new Catalog(Set.of(RETURNS));

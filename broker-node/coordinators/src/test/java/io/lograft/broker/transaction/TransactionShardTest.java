@@ -374,7 +374,7 @@ final class TransactionShardTest {
     class RunningOut {
         @ParameterizedTest
         @EnumSource
-        void transactionsGoOnAcrossAChangeOfProducerIdThoughEachAnswerIsLostOnce(Outcome outcome) {
+        void transactionsContinueAcrossAChangeOfProducerIdThoughEachResponseIsLostOnce(Outcome outcome) {
             TransactionalProducerIdAndEpoch first = scene.startAt(32_765, 0);
             TransactionalProducerIdAndEpoch producer = first;
             for (int i = 0; i < 4; i++) {
@@ -416,7 +416,7 @@ final class TransactionShardTest {
     @Nested
     class Time {
         @Test
-        void aProducerWhoseTransactionTimedOutAbortsAndGoesOn() {
+        void aProducerWhoseTransactionTimedOutCanAbortAndBeginAnother() {
             TransactionalProducerIdAndEpoch producer = scene.init();
             scene.admit(producer, V2, A);
             scene.pass(TIMEOUT_MS - 1);

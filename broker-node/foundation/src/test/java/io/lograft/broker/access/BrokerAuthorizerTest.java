@@ -61,7 +61,7 @@ class BrokerAuthorizerTest {
     }
 
     @Test
-    void clientsThatWaitAsToldGetTheirUsersRateTogether() {
+    void clientsThatHonorTheirThrottleTimeShareTheirUsersRate() {
         access.put(new Quota(new Quota.Owner(Quota.Owner.EACH, ""), BYTES, 10_000));
         for (int batch = 0; batch < 1_000; batch++) {
             Caller client = access.caller("alice", "client-" + batch % 3);

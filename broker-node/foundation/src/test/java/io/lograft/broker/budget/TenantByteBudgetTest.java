@@ -75,7 +75,7 @@ final class TenantByteBudgetTest {
     }
 
     @Test
-    void whatAClaimHoldsFollowsItToItsNewTenant() {
+    void aClaimsBytesMoveWithItToItsNewTenant() {
         TenantByteBudget.Claim signingIn = holding("address", 1_199);
         waiting("address", 50);
 

@@ -30,7 +30,7 @@ class BoundedVirtualThreadExecutorTest {
     }
 
     @Test
-    void whatATaskThrowsGoesToTheHandlerAndFreesItsPlace() {
+    void aTasksExceptionReachesTheHandlerAndFreesItsSlot() {
         BoundedVirtualThreadExecutor tasks = new BoundedVirtualThreadExecutor("test", 1, broken::add);
         assertThat(tasks.tryExecute(() -> {
                     throw new IllegalStateException("broken");

@@ -32,7 +32,7 @@ class ClusterAgreedClockTest {
     }
 
     @Test
-    void nobodyKnowsBeforeTheFirstAnswer() {
+    void theClockIsNotTrustedBeforeTheFirstAgreedTime() {
         assertThat(agreement.isTrusted()).isFalse();
         agreement.recordControllerTime(0, 0);
         assertThat(agreement.isTrusted()).isFalse();
@@ -51,7 +51,7 @@ class ClusterAgreedClockTest {
     }
 
     @Test
-    void whatWasHeardAMinuteAgoIsNoNews() {
+    void theClockIsNotTrustedAfterALongSilence() {
         agreed(WALL_MS);
         pass(ClusterAgreedClock.SILENCE_MS_MAX);
         assertThat(agreement.isTrusted()).isTrue();

@@ -13,14 +13,14 @@ final class TimeLimitedRunnerTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     @Test
-    void whatIsDoneInTimeIsDone() {
+    void aTaskThatEndsInTimeReportsNoProblem() {
         AtomicBoolean isDone = new AtomicBoolean();
         assertThat(TimeLimitedRunner.within(LONG, () -> isDone.set(true))).isEmpty();
         assertThat(isDone).isTrue();
     }
 
     @Test
-    void whatFailsIsNotWaitedFor() {
+    void aFailedTaskReportsItsError() {
         assertThat(TimeLimitedRunner.within(LONG, () -> {
                     throw new IOException("no");
                 }))
@@ -28,7 +28,7 @@ final class TimeLimitedRunnerTest {
     }
 
     @Test
-    void whatTakesTooLongIsLeftToItself() throws InterruptedException {
+    void aTaskThatTimesOutKeepsRunningAndItsLocationIsReported() throws InterruptedException {
         CountDownLatch mayEnd = new CountDownLatch(1);
         CountDownLatch hasEnded = new CountDownLatch(1);
         Optional<String> why = TimeLimitedRunner.within(Duration.ofMillis(20), () -> {

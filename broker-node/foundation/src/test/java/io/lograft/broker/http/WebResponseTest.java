@@ -22,7 +22,7 @@ final class WebResponseTest {
     }
 
     @Test
-    void aCallerWithoutCredentialsIsToldOfAHeaderInsteadOfAnOption() {
+    void aCallerWithoutCredentialsIsAdvisedToSendAHeaderInsteadOfAnOption() {
         Failure anonymous = Failure.unauthenticated("no identity")
                 .withRemedy(Failure.Remedy.PROVIDE_CREDENTIALS)
                 .withAdvice("pass --security");

@@ -21,7 +21,7 @@ class MicrometerMetricsTest {
     }
 
     @Test
-    void valuesOfOneNameAreToldApart() {
+    void valuesOfOneMetricAreDistinguishedByLabel() {
         try (MicrometerMetrics metrics = new MicrometerMetrics()) {
             metrics.register(Metric.DIRECTORY_FREE_BYTES, "/a", () -> 1);
             metrics.register(Metric.DIRECTORY_FREE_BYTES, "/b \"x\"", () -> 2);

@@ -53,7 +53,7 @@ class LenientPropertyValueParserTest {
                 "$EMPTY/log | no EMPTY",
                 "\"/data/log | it contains a quotation mark",
             })
-    void whatCannotBeToldIsRefused(String written, String why) {
+    void ambiguousOrUnresolvablePathsAreRejected(String written, String why) {
         assertThatThrownBy(() -> values.paths(written))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);

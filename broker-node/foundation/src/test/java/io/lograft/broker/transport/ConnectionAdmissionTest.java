@@ -120,7 +120,7 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
-    void oneCallTooManyIsRefusedAndTheConnectionGoesOn() throws Exception {
+    void oneCallTooManyIsRefusedAndTheConnectionStaysUsable() throws Exception {
         start(NEVER);
         StreamObserver<PublishRequest> first = publish(new Client<>());
         // Calls that begin while the channel connects may overtake each other.

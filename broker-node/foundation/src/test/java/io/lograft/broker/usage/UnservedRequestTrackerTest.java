@@ -109,7 +109,7 @@ class UnservedRequestTrackerTest {
     }
 
     @Test
-    void whatItKeepsIsBounded() {
+    void theNumberOfTrackedRequestsIsBounded() {
         for (int offset = 0; offset < 1_000; offset++) {
             tracker.refused(reads(offset), FULL);
         }

@@ -137,7 +137,7 @@ class GroupFindingsTest {
     }
 
     @Test
-    void aRebalanceThatLastsIsTold() {
+    void aLongRebalanceIsReported() {
         GroupDescription busy = group("Reconciling", true, read(100, true));
         assertThat(explained(busy, busy, 0))
                 .containsExactly(

@@ -91,7 +91,7 @@ class PartitionFindingsTest {
     }
 
     @Test
-    void whoeverHasAllRecordsIsNamedWhereNobodyLeads() {
+    void aLeaderlessPartitionNamesTheBrokerWithAllRecords() {
         isThirdFenced = true;
         assertThat(explained(partition(-1, List.of(3))))
                 .first()
@@ -155,7 +155,7 @@ class PartitionFindingsTest {
     }
 
     @Test
-    void aSlowFollowerAndAFullDiskAreToldApart() {
+    void aSlowFollowerAndAFullDiskHaveDifferentFindings() {
         assertThat(explained(partition(1, List.of(1, 2))))
                 .containsExactly("lacks its replica at broker 3, which is 600 records behind and catches up");
         fullDisks = 1;
@@ -189,7 +189,7 @@ class PartitionFindingsTest {
     }
 
     @Test
-    void anUncleanLeaderIsTold() {
+    void anUncleanLeaderIsReported() {
         assertThat(explained(partition(1, List.of(1, 2, 3), Optional.empty(), 7)))
                 .singleElement()
                 .asString()

@@ -36,7 +36,7 @@ class PartitionMoveProgressTest {
     }
 
     @Test
-    void whatIsNotKnownIsNotMadeUp() {
+    void unknownProgressIsNotEstimated() {
         assertThat(joining()).isEqualTo(new PartitionMoveProgress.Joining(4, false, 0, 1_000));
         PartitionMoveProgress unled = move(List.of(1), Optional.empty());
         assertThat(unled.joining()).containsExactly(new PartitionMoveProgress.Joining(4, false, -1, -1));

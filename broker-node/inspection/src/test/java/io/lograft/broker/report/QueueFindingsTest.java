@@ -104,7 +104,7 @@ class QueueFindingsTest {
     }
 
     @Test
-    void missingSlowAndHangingWorkersAreToldApart() {
+    void missingSlowAndHangingWorkersHaveDifferentFindings() {
         assertThat(findings(queue(List.of(), progress(1, 0))))
                 .singleElement()
                 .asString()

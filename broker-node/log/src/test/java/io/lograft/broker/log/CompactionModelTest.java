@@ -58,7 +58,7 @@ final class CompactionModelTest {
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("seeded")
-    void whatConsumersMakeOfItIsTheSame(long seed) throws IOException {
+    void consumersSeeTheSameStateAfterRandomCompactions(long seed) throws IOException {
         Random random = new Random(seed);
         hasTail = random.nextBoolean();
         LogHarness harness = LogHarness.created(store, hasTail ? CONFIG : CONFIG.withTailBytesMax(0));

@@ -400,7 +400,7 @@ final class CompactionTest {
     }
 
     @Test
-    void smallSegmentsBecomeOneAndReadersOfTheOldOnesGoOn() throws IOException {
+    void smallSegmentsAreMergedWithoutDisturbingTheirReaders() throws IOException {
         LogHarness harness = harness(CONFIG);
         for (int i = 0; i < 60; i++) {
             append(harness, Compactions.batch("key " + i % 3, "value " + i));
@@ -434,7 +434,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aReaderOrFollowerGoesOnAtAnOffsetThatIsGone() throws IOException {
+    void aReaderOrFollowerCanResumeAtACompactedOffset() throws IOException {
         LogHarness harness = harness(CONFIG);
         for (int i = 0; i < 9; i++) {
             append(harness, Compactions.batch("a", "" + i));
@@ -460,7 +460,7 @@ final class CompactionTest {
     }
 
     @Test
-    void whatIsGivenUpOrFailsChangesNothing() throws IOException {
+    void anAbortedOrFailedCompactionChangesNothing() throws IOException {
         LogHarness harness = harness(CONFIG);
         for (int i = 0; i < 40; i++) {
             append(harness, Compactions.batch("a", "" + i));
@@ -527,7 +527,7 @@ final class CompactionTest {
     }
 
     @Test
-    void whatStandsForRemovedBatchesIsHandedOutFromWhereTheReaderIs() throws IOException {
+    void aFillerBatchIsTrimmedToStartAtTheReadOffset() throws IOException {
         LogHarness harness = harness(Compactions.compacted(LogHarness.SMALL, TOMBSTONE_MS));
         ByteBuffer removed = BatchRewriter.filler(0, 9, 1);
         harness.log.appendAsFollower(removed, nowMs);

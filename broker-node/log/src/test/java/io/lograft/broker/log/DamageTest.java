@@ -63,7 +63,7 @@ final class DamageTest {
     @ParameterizedTest
     @EnumSource(Stop.class)
     @Tag("slow")
-    void whatFollowsFromDamageIsAllThereOrTold(Stop stop) throws IOException {
+    void damageEitherLosesNoRecordOrIsReported(Stop stop) throws IOException {
         write(stop);
         check(original.copy(), "no damage at all");
         assertThat(lost + refused + found).isZero();

@@ -117,7 +117,7 @@ final class LogDirectoryTest {
     }
 
     @Test
-    void whatAPowerCutMayHaveTakenIsNotForgottenBeforeItIsTold() throws IOException {
+    void anUnsafeStopIsRememberedUntilItsLossesAreReported() throws IOException {
         LogDirectory first = opened();
         first.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 5));
         store.crash(Loss.ALL, 0);
@@ -256,7 +256,7 @@ final class LogDirectoryTest {
     }
 
     @Test
-    void aPartitionMadeAnewKnowsNothingOfTheOldOnesCheckpoints() throws IOException {
+    void aRecreatedPartitionIgnoresTheOldOnesCheckpoints() throws IOException {
         LogDirectory directory = opened();
         PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
         directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
@@ -273,7 +273,7 @@ final class LogDirectoryTest {
     }
 
     @Test
-    void aPartitionMadeAnewForgetsTheOldOnesCheckpointsForGoodThoughItIsTruncated() throws IOException {
+    void aRecreatedPartitionIgnoresTheOldOnesCheckpointsAfterATruncationAndACrash() throws IOException {
         LogDirectory directory = opened();
         PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
         directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 0)));

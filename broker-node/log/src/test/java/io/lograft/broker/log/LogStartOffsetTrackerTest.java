@@ -162,7 +162,7 @@ final class LogStartOffsetTrackerTest {
     }
 
     @Test
-    void whatIsNotFlushedYetStaysOnTheDisk() throws IOException {
+    void segmentsBelowTheLogStartAreDeletedOnlyAfterAFlush() throws IOException {
         LogHarness harness = LogHarness.created(store, LogHarness.SMALL);
         for (int i = 0; i < 40; i++) {
             harness.append(Batches.of(500, "abc" + i), 1, 900);

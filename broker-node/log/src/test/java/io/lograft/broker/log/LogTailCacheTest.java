@@ -74,7 +74,7 @@ final class LogTailCacheTest {
     }
 
     @Test
-    void whatIsLargerThanATailMayBeIsNotKept() {
+    void aBatchLargerThanTheTailIsNotCached() {
         append(one, 0, 30, 1);
         append(one, 1, 61, 1);
         assertThat(one.sizeBytes()).isZero();

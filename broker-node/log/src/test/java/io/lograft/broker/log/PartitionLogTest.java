@@ -84,7 +84,7 @@ final class PartitionLogTest {
 
     /** A follower far behind gets megabytes at once; compaction and retention see closed segments only. */
     @Test
-    void whatALeaderSendsAtOnceIsPartedIntoSegments() throws IOException {
+    void aLargeFollowerAppendIsSplitIntoSegments() throws IOException {
         LogHarness harness = harness(LogHarness.SMALL);
         ByteBuffer all = ByteBuffer.allocate(20_000);
         for (int i = 0; i < 100; i++) {
@@ -232,7 +232,7 @@ final class PartitionLogTest {
     }
 
     @Test
-    void whatIsAppendedDuringARoundWaitsForTheNext() throws IOException {
+    void aBatchAppendedDuringAFlushWaitsForTheNextRound() throws IOException {
         LogHarness harness = harness(LogHarness.SMALL);
         harness.append(Batches.of(500, "a"), 1, 900);
         PartitionFlushRound round = harness.log.beginFlush();

@@ -71,7 +71,7 @@ final class StartOverTest {
     /** Segments that had left the log before it started over at a lower offset must not take the new ones along. */
     @ParameterizedTest
     @CsvSource({"0", "3", "500"})
-    void whatIsAppendedAfterwardsStays(long target) throws IOException {
+    void batchesFlushedAfterStartingOverSurviveACrash(long target) throws IOException {
         for (int seed = 0; seed < SEEDS; seed++) {
             FaultyFileStore disk = new FaultyFileStore();
             LogHarness harness = filled(disk);

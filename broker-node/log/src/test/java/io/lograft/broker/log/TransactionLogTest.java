@@ -107,7 +107,7 @@ final class TransactionLogTest {
     }
 
     @Test
-    void aReadThatBeginsAtAnAbortMarkerIsToldOfItsTransaction() throws IOException {
+    void aReadThatBeginsAtAnAbortMarkerReturnsItsAbortedTransaction() throws IOException {
         append(Transactions.batch(A, 0, 0, "k", "a"), Transactions.batch(B, 0, 0, "k", "b"));
         append(Transactions.marker(B, 0, ABORT, 0), Transactions.marker(A, 0, ABORT, 0));
         LogReadSizeLimit one = new LogReadSizeLimit(1, Integer.MAX_VALUE);

@@ -129,7 +129,7 @@ class LogServiceApiTest {
     }
 
     @Test
-    void theLastSequencesOfANameAreTold() {
+    void theLastSequencesOfANamedProducerAreReturned() {
         LastSequencesRequest request = LastSequencesRequest.newBuilder()
                 .setTopic("t")
                 .setProducerName("till-4")
@@ -145,7 +145,7 @@ class LogServiceApiTest {
     }
 
     @Test
-    void aFetchAsksForAHundredRecordsUnlessToldOtherwise() {
+    void aFetchAsksForAHundredRecordsByDefault() {
         FetchOneRequest request =
                 FetchOneRequest.newBuilder().setTopic("t").setOffset(5).build();
 

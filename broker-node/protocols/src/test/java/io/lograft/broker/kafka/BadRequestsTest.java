@@ -56,7 +56,7 @@ final class BadRequestsTest {
     }
 
     @TestFactory
-    List<DynamicTest> isRefusedAndHarmsNobody() {
+    List<DynamicTest> eachBadRequestIsRefusedAndTheBrokerKeepsWorking() {
         bad("acks of 7", ApiKeys.PRODUCE, Errors.INVALID_REQUIRED_ACKS, (ProduceRequestData r) -> r.setAcks((short) 7));
         bad(
                 "records for a topic id that nobody has",

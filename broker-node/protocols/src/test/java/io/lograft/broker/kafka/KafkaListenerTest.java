@@ -43,7 +43,7 @@ final class KafkaListenerTest {
     }
 
     @Test
-    void acceptingPausesAtTheRateAndGoesOnInTheNextSecond() {
+    void acceptingPausesAtTheRateLimitAndResumesInTheNextSecond() {
         int unlimited = ConnectionLimitsConfig.UNLIMITED;
         ConnectionAdmission admission = new ConnectionAdmission(
                 new ConnectionLimitsConfig(unlimited, unlimited, Map.of(), 2, Duration.ZERO, Duration.ZERO),

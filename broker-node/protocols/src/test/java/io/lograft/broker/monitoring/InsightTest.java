@@ -133,7 +133,7 @@ class InsightTest {
     }
 
     @Test
-    void aRestartedReplicaIsToldAsDoubtful() {
+    void aRestartedReplicaIsLoggedAsDoubtful() {
         submit(new MetadataCommand.FenceBrokers(List.of(ref(1), ref(2))));
         submit(new MetadataCommand.UnfenceBroker(
                 ref(1), List.of(new LostReplica(ORDERS, LostReplica.Cause.RESTART, 0, 5))));
@@ -144,7 +144,7 @@ class InsightTest {
     }
 
     @Test
-    void anUncleanEpochIsToldAlsoIfTheLeaderStays() {
+    void anUncleanEpochIsLoggedEvenIfTheLeaderStays() {
         submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
         submit(new MetadataCommand.UnfenceBroker(
                 ref(1), List.of(new LostReplica(ORDERS, LostReplica.Cause.DISK, 0, 5))));

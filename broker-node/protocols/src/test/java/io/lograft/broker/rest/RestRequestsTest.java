@@ -279,7 +279,7 @@ final class RestRequestsTest extends RestApiRig {
     }
 
     @Test
-    void whatIsBeyondALimitOrEncodedIsRefused() {
+    void aBodyBeyondALimitOrInAnInvalidEncodingIsRefused() {
         String headers = "{'key':'k'},".repeat(RestProduceRecords.HEADERS_MAX) + "{'key':'k'}";
         String lines = "POST /topics/t/records?split=lines";
 

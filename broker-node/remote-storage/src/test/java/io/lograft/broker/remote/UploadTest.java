@@ -262,7 +262,7 @@ final class UploadTest {
     }
 
     @Test
-    void uploadsGoOnWithoutTheRightToDelete() {
+    void uploadsContinueWithoutPermissionToDelete() {
         broker.store.refuses = call -> call.startsWith("delete");
         upload(50);
         broker.pass(20_000);
@@ -274,7 +274,7 @@ final class UploadTest {
     }
 
     @Test
-    void anEmptyLeaderGoesOnAtTheRemoteEndAndKnowsTheProducers() {
+    void anEmptyLeaderResumesAtTheRemoteEndAndKnowsTheProducers() {
         BatchOptions first = BatchOptions.idempotent(Compression.NONE, 9, (short) 0, 0);
         broker.write(TieredBroker.batch(first, TieredBroker.BEGIN_MS, "k"));
         upload(39);

@@ -16,7 +16,7 @@ class BlockedNetworkThreadTest {
     Path dir;
 
     @Test
-    void aControllerThatCannotHearFencesNobodyAndHandsOver() throws Exception {
+    void aControllerWithABlockedNetworkThreadFencesNoBrokerAndHandsOver() throws Exception {
         CompletableFuture<Void> diskIsBack = new CompletableFuture<>();
         try (TestCluster cluster = TestCluster.withSessionTimeout(dir, 3, 3_000)) {
             cluster.startVoters();

@@ -107,7 +107,7 @@ final class BrokerSessionTest {
     }
 
     @Test
-    void aBrokerThatRegistersAnewLeavesItsSetsBeforeItIsLetInAgain() throws Exception {
+    void aBrokerThatRegistersAgainLeavesItsIsrsBeforeItIsUnfenced() throws Exception {
         try (TestCluster cluster = new TestCluster(dir, 1)) {
             TestCluster.TestBroker voter = cluster.startVoter(1);
             TestCluster.TestBroker broker = cluster.startObserver(2);
@@ -133,7 +133,7 @@ final class BrokerSessionTest {
 
     /** As after a new disk: more replicas are lost than one command can tell of. */
     @Test
-    void manyLostReplicasAreToldInPartsAndNoneOfThemLeadsMeanwhile() throws Exception {
+    void manyLostReplicasAreReportedInPartsAndNoneOfThemLeadsMeanwhile() throws Exception {
         try (TestCluster cluster = new TestCluster(dir, 1)) {
             TestCluster.TestBroker voter = cluster.startVoter(1);
             TestCluster.TestBroker broker = cluster.startObserver(2);
@@ -349,7 +349,7 @@ final class BrokerSessionTest {
     }
 
     @Test
-    void aLeaderHandsOverAndNobodyElseCanAskForIt() throws Exception {
+    void onlyTheLeaderCanRequestALeadershipTransfer() throws Exception {
         try (TestCluster cluster = new TestCluster(dir, 1)) {
             TestCluster.TestBroker voter = cluster.startVoter(1);
             TestCluster.TestBroker tired = cluster.startObserver(2);

@@ -35,7 +35,7 @@ final class BrokerToControllerSenderTest {
     }
 
     @Test
-    void aChangeThatNobodyBeganIsNoRepetition() {
+    void aVoterChangeThatNoControllerBeganIsNotMarkedAsRepeated() {
         assertThat(remove(10_000, refusing(ErrorCode.NOT_CONTROLLER), last)).isCompletedWithValue(DONE);
         assertThat(((ChangeVotersRequest) last.lastRequest()).getIsRepeated()).isFalse();
     }

@@ -30,7 +30,7 @@ class LiveBrokerNotifierTest {
     }
 
     @Test
-    void whatChangesNothingIsNotTold() {
+    void listenersAreNotNotifiedIfTheLiveBrokersAreUnchanged() {
         put(1, false);
         put(2, false);
         put(2, false);

@@ -160,7 +160,7 @@ final class QuorumChangeTest {
     }
 
     @Test
-    void removedVoterLearnsItStopsItsRaftServerAndGoesOnAsABroker() throws Exception {
+    void removedVoterStopsItsRaftServerAndContinuesAsABroker() throws Exception {
         try (TestCluster cluster = TestCluster.patient(dir, 3)) {
             cluster.startVoters();
             cluster.awaitLive(1, 2, 3);
@@ -217,7 +217,7 @@ final class QuorumChangeTest {
     }
 
     @Test
-    void voterWhoseMetadataDirectoryIsLostGoesOnWithoutAVoteUntilItIsReplaced() throws Exception {
+    void voterWhoseMetadataDirectoryIsLostRunsWithoutAVoteUntilItIsReplaced() throws Exception {
         try (TestCluster cluster = TestCluster.patient(dir, 3)) {
             cluster.startVoters();
             cluster.awaitLive(1, 2, 3);
@@ -328,7 +328,7 @@ final class QuorumChangeTest {
     }
 
     @Test
-    void voterThatWasStartedAnewWithAnOldConfigurationDrawsNobodyAway() throws Exception {
+    void wipedVoterWithAnOldConfigurationDrawsNoBrokerIntoItsNewCluster() throws Exception {
         try (TestCluster cluster = TestCluster.patient(dir, 1)) {
             TestBroker first = cluster.startVoter(1);
             cluster.startObserver(2);

@@ -57,7 +57,7 @@ final class DiskTroubleTest {
     }
 
     @Test
-    void writesAreRefusedReadsGoOnAndWritingResumesByItself() throws IOException {
+    void aFullDiskRefusesWritesServesReadsAndRecoversByItself() throws IOException {
         leaveRoom(500);
         assertThat(((ProduceOutcome.Refused) produce(0)).code()).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(broker.requests.getFirst()).contains("disk is full");

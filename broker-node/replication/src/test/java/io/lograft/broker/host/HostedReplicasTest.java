@@ -146,7 +146,7 @@ final class HostedReplicasTest {
     }
 
     @Test
-    void aDamagedReplicaThatCannotBeSparedGoesOn() {
+    void aDamagedReplicaThatCannotBeSparedKeepsRunning() {
         damage(false);
         assertThat(broker.running(OLD).hasFailed()).isFalse();
         assertThat(broker.requests).isEmpty();
@@ -959,7 +959,7 @@ final class HostedReplicasTest {
     }
 
     @Test
-    void otherWorkGoesOnWhileTheFilesOfADroppedReplicaAreDeleted() {
+    void deletingADroppedReplicasFilesDoesNotBlockOtherWork() {
         broker.held.add("purge");
         broker.remove(OLD);
         broker.configure(NEW);

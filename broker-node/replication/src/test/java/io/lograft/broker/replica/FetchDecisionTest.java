@@ -72,14 +72,14 @@ class FetchDecisionTest {
     }
 
     @Test
-    void aReaderOfWhatAnUncleanLeaderDroppedIsToldWhereTheLogsDiverge() {
+    void aReaderOfRecordsThatAnUncleanLeaderDroppedGetsTheDivergingOffset() {
         Refused refused = (Refused) leader(10, 3).replica.checkFetch(7, 4, 2);
         assertThat(refused.code()).isEqualTo(ErrorCode.LOG_TRUNCATED);
         assertThat(refused.divergedAt()).isEqualTo(5);
     }
 
     @Test
-    void aReaderOfALaterLeaderIsNotToldThatItsRecordsAreGone() {
+    void aReaderOfALaterLeaderGetsUnknownLeaderEpochInsteadOfATruncation() {
         // This leader is deposed and has not heard; the reader names no leader epoch.
         Refused refused = (Refused) leader(10, 2).replica.checkFetch(7, -1, 2);
         assertThat(refused.code()).isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
@@ -92,7 +92,7 @@ class FetchDecisionTest {
     }
 
     @Test
-    void theLogStartIsToldBeforeTheEndIsKnown() {
+    void theLogStartIsAvailableBeforeTheEndIsKnown() {
         assertThat(leader(9).replica.checkLeadership(4)).isEqualTo(new Committed(9, 2, 4));
         assertThat(((Refused) leader(9).replica.checkLeadership(3)).code()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
     }

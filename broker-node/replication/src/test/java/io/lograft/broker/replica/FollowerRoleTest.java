@@ -57,7 +57,7 @@ class FollowerRoleTest {
     }
 
     @Test
-    void whoHasLostWhatItKnewOfProducersStartsOverBeforeItIsLetIn() {
+    void aFollowerThatLostItsProducerStateStartsOverBeforeItJoinsTheIsr() {
         SimLog log = withoutProducers();
         ReplicaFixture f = new ReplicaFixture(log, 10);
         f.metadata(f.configuration(2, 3, 3, 2, 3));
@@ -72,7 +72,7 @@ class FollowerRoleTest {
     }
 
     @Test
-    void whoIsLetInMeanwhileDoesNotStartOver() {
+    void aFollowerThatJoinsTheIsrMeanwhileDoesNotStartOver() {
         SimLog log = withoutProducers();
         ReplicaFixture f = new ReplicaFixture(log, 10);
         f.metadata(f.configuration(2, 3, 3, 2, 3));
@@ -86,7 +86,7 @@ class FollowerRoleTest {
     }
 
     @Test
-    void whoHasRecordsSinceGoesOnWithThem() {
+    void aFollowerThatLostItsProducerStateKeepsItsLogIfItHasLaterRecords() {
         SimLog log = log();
         log.loseProducers();
         ReplicaFixture f = new ReplicaFixture(log, 4);
@@ -96,7 +96,7 @@ class FollowerRoleTest {
     }
 
     @Test
-    void aMemberOfASetGoesOnWithWhatItKnowsOfProducers() {
+    void anIsrMemberThatLostItsProducerStateKeepsItsLog() {
         SimLog log = log();
         log.loseProducers();
         ReplicaFixture f = new ReplicaFixture(log, 4);
@@ -125,7 +125,7 @@ class FollowerRoleTest {
 
     /** The leader forgets the position of a broker that registered anew; found by seed 585 of the simulation. */
     @Test
-    void aNewRegistrationFollowsAnew() {
+    void aNewRegistrationSendsANewFollowRequest() {
         ReplicaFixture f = new ReplicaFixture().following();
         PartitionLeaderAndIsr now = f.configuration(2, 1, 1, 1, 2, 3);
         List<PartitionLeaderAndIsr.Member> members = now.replicas().stream()

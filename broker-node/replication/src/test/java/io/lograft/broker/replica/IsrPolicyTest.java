@@ -87,7 +87,7 @@ class IsrPolicyTest {
     }
 
     @Test
-    void whoeverIsProposedOutCountsUntilThatIsConfirmed() {
+    void aFollowerProposedForRemovalCountsUntilTheRemovalIsConfirmed() {
         ReplicaFixture f = leadingWithBothFollowing();
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
         long request = f.produce(1, RequiredAcks.ALL);
@@ -101,7 +101,7 @@ class IsrPolicyTest {
     }
 
     @Test
-    void whoeverIsProposedInCountsAtOnce() {
+    void aFollowerProposedForTheIsrCountsAtOnce() {
         ReplicaFixture f = new ReplicaFixture();
         f.metadata(f.configuration(1, 1, 1, 1, 2));
         f.follow(2, 1);
@@ -176,7 +176,7 @@ class IsrPolicyTest {
     }
 
     @Test
-    void nobodyJoinsBeforeThisEpochsFirstOffset() {
+    void aFollowerJoinsTheIsrOnlyAtTheFirstOffsetOfTheEpoch() {
         ReplicaFixture f = new ReplicaFixture();
         f.log.append(io.lograft.broker.sim.SimBatch.fromClient(-1, -1, -1, 5, "old"), 1);
         f.log.flushedTo(5);

@@ -80,7 +80,7 @@ class LeaderLogStartAdvancerTest {
     }
 
     @Test
-    void whatIsDeletedAlreadyIsAnsweredAtOnce() {
+    void aDeletionBelowTheLogStartCompletesAtOnce() {
         ReplicaFixture f = withTenCommitted();
         delete(f, 1, 4);
         f.ackStart(2, 1, 10, 4);
@@ -128,7 +128,7 @@ class LeaderLogStartAdvancerTest {
     }
 
     @Test
-    void aFollowerThatLacksWhatIsDeletedHasToAskAnew() {
+    void aFollowerThatLacksDeletedRecordsStartsOverAtTheLogStart() {
         ReplicaFixture f = withTenCommitted();
         f.metadata(f.configuration(1, 1, 2, 1, 2));
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
@@ -144,7 +144,7 @@ class LeaderLogStartAdvancerTest {
     }
 
     @Test
-    void whoeverJoinsHasRecordedWhatIsDeleted() {
+    void aFollowerJoinsTheIsrOnlyAfterItHasRecordedTheLogStart() {
         ReplicaFixture f = withTenCommitted();
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
         f.metadata(f.configuration(1, 1, 2, 1, 2));

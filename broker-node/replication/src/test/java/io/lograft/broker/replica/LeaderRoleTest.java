@@ -64,7 +64,7 @@ class LeaderRoleTest {
     }
 
     @Test
-    void whoJoinsAfterALongAbsenceHasTheWholeLagTimeAgain() {
+    void aFollowerThatJoinsAfterALongAbsenceGetsTheFullLagTime() {
         ReplicaFixture f = new ReplicaFixture();
         f.metadata(f.configuration(1, 1, 1, 1, 2));
         f.follow(2, 1);

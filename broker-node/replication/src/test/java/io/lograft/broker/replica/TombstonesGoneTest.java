@@ -42,7 +42,7 @@ final class TombstonesGoneTest {
     }
 
     @Test
-    void whoeverEndsBelowThemStartsOver() {
+    void aFollowerThatEndsBelowRemovedTombstonesStartsOver() {
         assertThat(answer(5, 4, 0).startOver()).isTrue();
         assertThat(answer(5, 4, 0).truncateTo()).isZero();
         assertThat(answer(5, 4, 0).tombstonesGoneBelow()).isEqualTo(5);
@@ -51,7 +51,7 @@ final class TombstonesGoneTest {
     }
 
     @Test
-    void whoeverIsBeingRefilledWithoutThemGoesOn() {
+    void aFollowerThatBeganItsRefillAfterTheTombstonesWereRemovedKeepsItsLog() {
         assertThat(answer(5, 4, 5).startOver()).isFalse();
         assertThat(answer(5, 4, 5).truncateTo()).isEqualTo(4);
         assertThat(answer(5, 4, 4).startOver()).isTrue();
@@ -78,7 +78,7 @@ final class TombstonesGoneTest {
     }
 
     @Test
-    void aRefillGoesOnWhileTombstonesGoWhoseValuesWereGoneBefore() {
+    void aRefillSurvivesTheRemovalOfTombstonesWhoseValuesWereAlreadyGone() {
         SimLog log = log(0);
         for (int i = 10; i < 100; i++) {
             log.append(SimBatch.fromClient(-1, -1, -1, 1, "r" + i), 1);

@@ -51,7 +51,7 @@ class SettingChangeTest {
     }
 
     @Test
-    void whatIsNotUnderstoodIsLeftToTheQuorum() {
+    void unparsableValuesAndUnknownKeysArePassedOnUnchanged() {
         Map<String, String> odd = Map.of("retention.ms", "soon", "retention.bytes", "7d", "no.such.ms", "1 month");
         assertThat(change(odd).set()).isEqualTo(odd);
     }

@@ -84,7 +84,7 @@ final class GrpcTransportTest {
     }
 
     @Test
-    void whatALeaderTakesFitsAMessageToABrokerOfTheFirstVersion() {
+    void theLargestBatchFitsAMessageToABrokerOfTheFirstVersion() {
         ReplicateResponse alone = ReplicateResponse.newBuilder()
                 .addAppends(ReplicaAppend.newBuilder()
                         .setTopicId(ByteString.copyFrom(new byte[16]))

@@ -272,7 +272,7 @@ class ProducedBatchValidatorTest {
     }
 
     @Test
-    void theRefusalOfATimestampSaysWhoseClockSaidWhat() {
+    void theRefusalOfATimestampNamesTheBrokerAndItsTime() {
         BatchFault fault = new BatchFault(ErrorCode.INVALID_TIMESTAMP, "allowed is less");
         assertThat(ProducedBatchValidator.withClock(fault, Optional.of(new BrokerId(2)), "noon")
                         .message())

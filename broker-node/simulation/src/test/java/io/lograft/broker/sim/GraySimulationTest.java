@@ -79,7 +79,7 @@ class GraySimulationTest {
     @ParameterizedTest
     @MethodSource("ailments")
     @Tag("seeded")
-    void clientsGoOnAndLittleMoves(Ailment ailment) {
+    void clientsKeepWorkingAndFewReplicasMove(Ailment ailment) {
         LongStream seeds = TestSeeds.of(TestSize.of(1, 8)).stream();
         seeds.forEach(seed -> assertThatCode(new GrayRun(ailment, seed, UnaryOperator.identity())::run)
                 .as("seed " + seed)

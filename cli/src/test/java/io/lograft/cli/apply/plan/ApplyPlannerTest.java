@@ -103,7 +103,7 @@ class ApplyPlannerTest {
             subjects: [{name: s, schema: '"int"', references: [{name: s, subject: s}]}] | lead back to it
             subjects: [{name: s, schema: '"int"', references: [{name: o, subject: o, index: 1}]}] | no index 1
             """)
-    void whatTheClusterWouldRefuseIsFoundInAdvance(String file, String cause) {
+    void aChangeThatTheClusterWouldRefuseFailsInThePlan(String file, String cause) {
         ModelCluster cluster =
                 ModelCluster.of("{settings: {topic.policy.partitions.max: 8}, topics: [{name: t, partitions: 3}]}");
         assertThatThrownBy(() -> cluster.plan("\n" + file, PruneMode.NOTHING))

@@ -27,7 +27,7 @@ class ImportedTransactionTrackerTest {
     }
 
     @Test
-    void whatNoMarkerEndsIsAbortedUnlessItWasToBeCommitted() {
+    void aTransactionWithoutAMarkerIsAbortedUnlessItsCommitWasDecided() {
         ImportedTransactionTracker fates = new ImportedTransactionTracker();
         fates.onBatch(1, 0, 10);
         fates.onBatch(2, 1, 10);

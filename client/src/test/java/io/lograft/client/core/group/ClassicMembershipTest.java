@@ -87,7 +87,7 @@ class ClassicMembershipTest {
 
     /** Each run of a leader gives the same partitions to the same members. */
     @Test
-    void aLeaderTakesTheMembersInTheOrderThatItWasTold() {
+    void aLeaderKeepsTheMembersInTheCoordinatorsOrder() {
         Map<String, MemberSubscription> members = new LinkedHashMap<>();
         for (int i = 20; i > 0; i--) {
             members.put("member-" + i, MemberSubscription.of("orders"));
@@ -110,7 +110,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void aLeaderThatCameBackFindsPartitionsThatWereAddedWhileNobodyLed() {
+    void aReturningLeaderFindsPartitionsThatWereAddedInItsAbsence() {
         start("host-1", EAGER);
         Call join = call(on(new Subscribed(TO_ORDERS)));
         Call sync = call(on(new Joined(join.number(), 4, "range", "me", "me", both(), true)));
@@ -253,7 +253,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void anotherSubscriptionIsToldAndWhatIsNotInItGivenUp() {
+    void aChangedSubscriptionRevokesDroppedTopicsAndRejoins() {
         start("", COOPERATIVE);
         stable(7, "leader", 0, 1);
 
@@ -265,7 +265,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void whoSubscribesAnewWhileItJoinsTellsSoAfterwards() {
+    void aSubscriptionChangedDuringAJoinTakesEffectAfterTheSync() {
         start("", COOPERATIVE);
         Call join = call(on(new Subscribed(TO_ORDERS)));
         assertThat(on(new Subscribed(TopicSubscription.toTopics(List.of("bills")))))
@@ -289,7 +289,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void whoIsThrownOutLosesAllAndJoinsAsANewMember() {
+    void anEvictedMemberLosesItsPartitionsAndJoinsAsANewMember() {
         start("", COOPERATIVE);
         stable(7, "leader", 0, 1);
 
@@ -330,7 +330,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void whatCannotPassEndsTheMembership() {
+    void aFatalErrorEndsTheMembership() {
         start("", EAGER);
         stable(7, "leader", 0);
         Failure failure = new Failure(ErrorCode.FENCED_INSTANCE_ID, "no");
@@ -354,7 +354,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void whoLeavesBeforeItHasAnIdLeavesWithTheOneThatItGets() {
+    void aMemberThatLeavesBeforeItHasAnIdLeavesWithTheIdThatItGets() {
         start("", EAGER);
         Call join = call(on(new Subscribed(TO_ORDERS)));
         assertThat(on(Unsubscribed.INSTANCE)).isEmpty();

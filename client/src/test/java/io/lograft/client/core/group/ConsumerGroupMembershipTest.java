@@ -79,7 +79,7 @@ class ConsumerGroupMembershipTest {
     }
 
     @Test
-    void aPartitionThatIsGivenBackBeforeItWasGivenUpIsAssignedAnew() {
+    void aPartitionThatReturnsDuringItsRevocationIsAssignedAgain() {
         Send waiting = join(5, A, B);
         on(answer(waiting, 6, A));
         nowMs += INTERVAL_MS;
@@ -105,7 +105,7 @@ class ConsumerGroupMembershipTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNKNOWN_MEMBER", "ILLEGAL_GENERATION"})
-    void whoIsThrownOutLosesAllAndJoinsAtOnce(ErrorCode code) {
+    void anEvictedMemberLosesItsPartitionsAndRejoinsAtOnce(ErrorCode code) {
         Send waiting = join(5, A, B);
 
         assertThat(on(refused(waiting, code)))
@@ -114,7 +114,7 @@ class ConsumerGroupMembershipTest {
     }
 
     @Test
-    void whoIsRefusedAgainAndAgainWaitsLongerEachTime() {
+    void repeatedRefusalsIncreaseTheBackoff() {
         Send send = join(5, A);
         send = (Send) on(refused(send, ErrorCode.UNKNOWN_MEMBER)).get(1);
         List<Long> waits = new ArrayList<>();
@@ -163,7 +163,7 @@ class ConsumerGroupMembershipTest {
 
     @ParameterizedTest
     @EnumSource(names = {"INVALID_GROUP_ID", "INCONSISTENT_GROUP_PROTOCOL", "FENCED_INSTANCE_ID"})
-    void whatCannotPassEndsTheMembership(ErrorCode code) {
+    void aFatalErrorEndsTheMembership(ErrorCode code) {
         Send waiting = join(5, A);
         Failure failure = new Failure(code, "no");
 
@@ -173,7 +173,7 @@ class ConsumerGroupMembershipTest {
     }
 
     @Test
-    void itLeavesWhenItIsToldTo() {
+    void unsubscribingLeavesTheGroup() {
         Send waiting = join(5, A);
         Send leave = onlySend(on(Unsubscribed.INSTANCE));
         assertThat(leave.memberEpoch()).isEqualTo(ConsumerGroupMembership.LEAVE);
@@ -206,7 +206,7 @@ class ConsumerGroupMembershipTest {
     }
 
     @Test
-    void whoSubscribesWhileItLeavesJoinsAfterwards() {
+    void aMemberThatSubscribesWhileItLeavesJoinsAfterwards() {
         join(5, A);
         Send leave = onlySend(on(Unsubscribed.INSTANCE));
         assertThat(on(new Subscribed(BILLS))).isEmpty();

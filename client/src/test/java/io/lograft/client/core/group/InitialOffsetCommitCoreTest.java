@@ -24,7 +24,7 @@ class InitialOffsetCommitCoreTest {
     private final List<Effect> effects = new ArrayList<>();
 
     @Test
-    void whoGivesAPartitionUpWaitsUntilItsStartIsDurable() {
+    void aRevocationWaitsUntilTheStartOffsetIsCommitted() {
         starts.await(A, 1);
         starts.hold(1, List.of(A), 0, effects);
         assertThat(take()).isEmpty();
@@ -79,7 +79,7 @@ class InitialOffsetCommitCoreTest {
     }
 
     @Test
-    void whereThatFailsWhatTheApplicationSaidLastIsCommitted() {
+    void theApplicationsLatestOffsetIsCommittedIfItsOwnCommitsFail() {
         found(A, 7);
         starts.applicationCommits(Map.of(A, at(9)));
         starts.applicationCommits(Map.of(A, at(12), B, at(1)));

@@ -22,7 +22,7 @@ class LatestOffsetResetResolverTest {
     private final LatestOffsetResetResolver beginnings = new LatestOffsetResetResolver();
 
     @Test
-    void whatWasThereIsReadFromItsEndAndWhatCameLaterFromItsStart() {
+    void existingPartitionsStartAtTheirEndAndLaterOnesAtTheirStart() {
         beginnings.subscribed(TO_ORDERS, view(Map.of("orders", 2)));
 
         assertThat(place("orders", ORDERS, 1)).isEqualTo(END);

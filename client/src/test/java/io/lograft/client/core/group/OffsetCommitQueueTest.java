@@ -41,7 +41,7 @@ class OffsetCommitQueueTest {
     }
 
     @Test
-    void whatWasRefusedOfAPartitionConcernsOnlyWhoCommittedIt() {
+    void aRefusedPartitionFailsOnlyTheCommitThatIncludedIt() {
         Failure refusal = new Failure(ErrorCode.UNKNOWN_TOPIC, "gone");
         add(1, Map.of(A, at(1)));
         queue.onFailure(LOST, nowMs, effects);
@@ -72,7 +72,7 @@ class OffsetCommitQueueTest {
     }
 
     @Test
-    void whatALostRequestMayHaveCommittedIsNotTakenBack() {
+    void aRetryNeverGoesBelowAnOffsetThatALostRequestMayHaveCommitted() {
         add(1, Map.of(A, at(1)));
         queue.onFailure(LOST, nowMs, effects);
         queue.add(2, Map.of(A, at(5), B, at(7)), nowMs, nowMs + 30, effects);
@@ -118,7 +118,7 @@ class OffsetCommitQueueTest {
     }
 
     @Test
-    void whatCannotPassFailsAndTheNextIsSent() {
+    void aNonRetriableErrorFailsTheCommitAndTheNextIsSent() {
         Failure unknown = new Failure(ErrorCode.UNKNOWN_MEMBER, "who?");
         add(1, Map.of(A, at(1)));
         add(2, Map.of(A, at(2)));
@@ -146,7 +146,7 @@ class OffsetCommitQueueTest {
     }
 
     @Test
-    void allFailWhenTheMemberIsOutAndALateAnswerHarmsNobody() {
+    void allCommitsFailWhenTheMemberIsEvictedAndALateResponseIsIgnored() {
         add(1, Map.of(A, at(1)));
         add(2, Map.of(A, at(2)));
         take();
@@ -160,7 +160,7 @@ class OffsetCommitQueueTest {
     }
 
     @Test
-    void aPartitionThatIsAssignedAnewGetsNoOffsetFromBefore() {
+    void aPartitionThatIsAssignedAgainGetsNoOffsetFromBefore() {
         Failure anew = new Failure(ErrorCode.ILLEGAL_GENERATION, "assigned anew");
         add(1, Map.of(A, at(88)));
         add(2, Map.of(A, at(90), B, at(10)));

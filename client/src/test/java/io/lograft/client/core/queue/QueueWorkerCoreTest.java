@@ -93,7 +93,7 @@ class QueueWorkerCoreTest {
     }
 
     @Test
-    void aWorkerWithALongJobGoesOnOnceAnotherHasTakenTheLoneAttempt() {
+    void aWorkerWithALongJobResumesOnceAnotherHasTakenTheLoneAttempt() {
         arrive("a");
         next();
         core.addDemand(3);

@@ -31,7 +31,7 @@ class QueueWorkerWarningsTest {
     }
 
     @Test
-    void failuresThatHavePassedAreNotTold() {
+    void transientFailuresCauseNoWarning() {
         assertThat(warnings.failed(1, BROKEN, 0)).isEmpty();
         warnings.answered(1);
         assertThat(warnings.failed(1, BROKEN, 60_000)).isEmpty();
@@ -41,7 +41,7 @@ class QueueWorkerWarningsTest {
     }
 
     @Test
-    void aPartitionThatStaysWithoutALeaderIsTold() {
+    void aPartitionThatStaysWithoutALeaderCausesAWarning() {
         warnings.assign(Map.of(PARTITION, -1), List.of());
 
         assertThat(warnings.due(0)).isEmpty();
@@ -49,7 +49,7 @@ class QueueWorkerWarningsTest {
     }
 
     @Test
-    void aMissingTopicIsToldUntilItExistsAgain() {
+    void aMissingTopicCausesAWarningUntilItExistsAgain() {
         warnings.assign(Map.of(), List.of("mails"));
 
         assertThat(warnings.due(0)).isEmpty();

@@ -490,7 +490,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void whatIsTakenOtherwiseThanWrittenIsTold() throws Exception {
+    void reinterpretedValuesAreReportedInNotes() throws Exception {
         Path file = file("""
             num.partitions=4 # one a core
             log.retention.ms=604800

@@ -85,7 +85,7 @@ final class KafkaEnvironmentVariablesTest {
     }
 
     @Test
-    void aBrokerWithOlderDataReadsThemOnlyIfItIsToldTo(@TempDir Path data) throws Exception {
+    void aBrokerWithOlderDataReadsKafkaVariablesOnlyIfEnabled(@TempDir Path data) throws Exception {
         Files.createFile(data.resolve("meta.properties"));
         Map<String, String> environment = new HashMap<>(COMPOSE);
         environment.put("DATA", data.toString());

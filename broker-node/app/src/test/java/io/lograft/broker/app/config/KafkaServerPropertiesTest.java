@@ -274,7 +274,7 @@ class KafkaServerPropertiesTest {
     }
 
     @Test
-    void whatProtectsDataHolds() throws Exception {
+    void kafkaSettingsThatProtectDataTakeEffect() throws Exception {
         BrokerConfig config = config(
                 "log.cleanup.policy=",
                 "delete.topic.enable=false",

@@ -93,7 +93,7 @@ final class SaslVariablesTest {
             KAFKA_TLS_OUT_CLIENT_AUTH=required             | listener.name.out.ssl.client.auth=required
             KAFKA_CFG_SASL_ENABLED_MECHANISMS_FILE=/secret | sasl.enabled.mechanisms.file=/secret
             """)
-    void whatAnImageWouldDeriveIsJudgedToo(String variable, String line) {
+    void unsupportedSettingsThatAnImageWouldDeriveAreRejected(String variable, String line) {
         assertThatThrownBy(() -> read(OVER_TLS + variable)).hasMessageContaining(line);
     }
 

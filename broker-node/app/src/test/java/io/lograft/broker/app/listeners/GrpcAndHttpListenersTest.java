@@ -96,7 +96,7 @@ class GrpcAndHttpListenersTest {
     }
 
     @Test
-    void healthIsToldOfTheBrokerAndOfEachServiceAsForReadiness() {
+    void grpcHealthOfTheBrokerAndEachServiceFollowsReadiness() {
         assertThat(health("")).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(health(SERVICE)).isEqualTo(ServingStatus.NOT_SERVING);
         readiness.ready();

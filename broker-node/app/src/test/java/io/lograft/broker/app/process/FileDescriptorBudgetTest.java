@@ -48,7 +48,7 @@ final class FileDescriptorBudgetTest {
     }
 
     @Test
-    void whatIsConfiguredIsTakenUpToTheLimit() throws ConfigException {
+    void aConfiguredMaximumIsUsedIfItFitsTheLimit() throws ConfigException {
         assertThat(FileDescriptorBudget.filesMax(Optional.of(10_000), OptionalLong.of(10_512)))
                 .isEqualTo(10_000);
         assertThat(FileDescriptorBudget.filesMax(Optional.of(64), OptionalLong.of(20_000)))

@@ -17,7 +17,7 @@ class OsProcessStateTest {
     }
 
     @Test
-    void whatIsKilledIsDyingUntilItsLastThreadIsGone() {
+    void aKilledProcessIsDyingUntilItsLastThreadIsGone() {
         assertThat(parse("S", 4194304, 60)).isEqualTo(OsProcessState.RUNNING);
         assertThat(parse("D", 4194304 | 4, 60)).isEqualTo(OsProcessState.DYING);
         assertThat(parse("Z", 4194304 | 4, 3)).isEqualTo(OsProcessState.DYING);
@@ -26,7 +26,7 @@ class OsProcessStateTest {
     }
 
     @Test
-    void whoeverNobodyHasAskedForYetHasEnded() throws Exception {
+    void anUnreapedZombieProcessCountsAsEnded() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/stat")), "only Linux tells");
         // The program that takes the shell's place never asks for the first command. The shell itself would.
         Process parent = new ProcessBuilder("sh", "-c", "sleep 60 & echo $!; exec sleep 60").start();

@@ -236,7 +236,7 @@ final class QueueCoordinationTest {
     }
 
     @Test
-    void aWorkerThatWasToldOfARecordGetsItWhileOthersWaitForWork() {
+    void aNotifiedWorkerGetsTheRecordWhileOthersWaitForWork() {
         WorkerSession told = worker("told");
         CompletableFuture<List<PartitionId>> notice = told.awaitWork(List.of(partition), 20_000);
         List<CompletableFuture<List<PartitionId>>> others = IntStream.range(0, 7)
@@ -507,7 +507,7 @@ final class QueueCoordinationTest {
     }
 
     @Test
-    void aDeadLetterWaitsForRoomOnAFullDiskWhileOtherKeysGoOn() throws IOException {
+    void aDeadLetterWaitsForRoomOnAFullDiskWhileOtherKeysAreDelivered() throws IOException {
         set("share.order", "key");
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
@@ -650,7 +650,7 @@ final class QueueCoordinationTest {
     }
 
     @Test
-    void aNewLeaderHasMetricsAlthoughNobodyUsesTheQueue() {
+    void aNewLeaderReportsMetricsOfAnUnusedQueue() {
         run(partition, new QueuePartitionAdminOperation.Start());
         produce("a");
 

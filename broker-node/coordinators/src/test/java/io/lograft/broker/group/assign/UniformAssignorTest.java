@@ -32,7 +32,7 @@ class UniformAssignorTest {
     }
 
     @Test
-    void whatOneHasTooMuchReachesAnotherOverAThird() {
+    void surplusPartitionsAreBalancedThroughAnIntermediateMember() {
         counts.put(Inputs.topic(1), 4);
         counts.put(Inputs.topic(2), 2);
         member("a", new int[] {1}, partition(1, 0), partition(1, 1), partition(1, 2));
@@ -45,7 +45,7 @@ class UniformAssignorTest {
     }
 
     @Test
-    void whoReadsNothingThatExistsGetsNothing() {
+    void aMemberWithoutExistingTopicsGetsNoPartitions() {
         counts.put(Inputs.topic(1), 3);
         member("a", new int[] {1});
         member("b", new int[] {});
@@ -54,7 +54,7 @@ class UniformAssignorTest {
     }
 
     @Test
-    void whatIsReadNoMoreIsGivenToOthers() {
+    void partitionsOfAnUnsubscribedTopicMoveToOtherMembers() {
         counts.put(Inputs.topic(1), 1);
         member("a", new int[] {}, partition(1, 0));
         member("b", new int[] {1});
@@ -63,7 +63,7 @@ class UniformAssignorTest {
     }
 
     @Test
-    void nobodyAtAll() {
+    void anEmptyGroupHasAnEmptyAssignment() {
         assertThat(assign()).isEmpty();
     }
 }

@@ -14,7 +14,7 @@ class ClassicRebalanceCoreTest {
     private final ClassicClient c = group.client("c");
 
     @Test
-    void whoDoesNotJoinAgainWithinTheLargestRebalanceTimeoutIsRemoved() {
+    void aMemberThatDoesNotRejoinWithinTheLargestRebalanceTimeoutIsRemoved() {
         a.timeouts = new GroupMemberTimeouts(60_000, 2_000);
         b.timeouts = new GroupMemberTimeouts(60_000, 5_000);
         group.becomeStable(a, b);
@@ -30,7 +30,7 @@ class ClassicRebalanceCoreTest {
     }
 
     @Test
-    void whoIsMissedMayAlsoExpireBefore() {
+    void aRebalanceCompletesWhenTheMissingMembersSessionExpires() {
         b.timeouts = new GroupMemberTimeouts(1_000, 30_000);
         group.becomeStable(a, b);
         long join = a.join();
@@ -53,7 +53,7 @@ class ClassicRebalanceCoreTest {
     }
 
     @Test
-    void aJoinThatNobodyWaitsForHoldsTheGroupForASession() {
+    void aMemberThatFallsSilentAfterJoiningStaysForOneSession() {
         group.becomeStable(a);
         b.timeouts = new GroupMemberTimeouts(1_000, 30_000);
         b.join();

@@ -140,7 +140,7 @@ class JoinGroupHandlerTest {
     }
 
     @Test
-    void whatAMemberOfferedIsKnownToTheNextCoordinatorToo() {
+    void aMembersProtocolsSurviveACoordinatorChange() {
         a.protocols = ClassicClient.offer("sticky:01", "range:02");
         group.becomeStable(a);
         group.changeCoordinator();
@@ -158,7 +158,7 @@ class JoinGroupHandlerTest {
     }
 
     @Test
-    void aFullGroupTakesNobodyElse() {
+    void aFullGroupRejectsNewMembers() {
         ClassicClient d = group.client("d");
         group.becomeStable(a, b, c, d);
         group.assertRefused(group.client("e").join(), ErrorCode.BUSY, "4");
@@ -206,7 +206,7 @@ class JoinGroupHandlerTest {
     // ---- joining again
 
     @Test
-    void aFollowerThatOffersTheSameIsToldThePresentGeneration() {
+    void aFollowerThatRejoinsUnchangedGetsTheCurrentGeneration() {
         group.becomeStable(a, b);
         assertThat(group.joined(b.join())).isEqualTo(new Joined(1, "range", "a-1", "b-2", List.of(), false));
         assertThat(group.synced(b.sync())).isEqualTo("02");
@@ -238,7 +238,7 @@ class JoinGroupHandlerTest {
     }
 
     @Test
-    void aLeaderThatJoinsAgainWantsToAssignAnew() {
+    void aLeaderThatRejoinsStartsARebalance() {
         group.becomeStable(a, b);
         long join = a.join();
         assertThat(group.isWaiting(join)).isTrue();
@@ -248,7 +248,7 @@ class JoinGroupHandlerTest {
     }
 
     @Test
-    void whoMissedTheAnswerGetsItAgainWhileTheGenerationBegins() {
+    void aRepeatedJoinGetsTheSameGenerationWhileTheRebalanceCompletes() {
         a.join();
         b.join();
         group.pass(200);
@@ -370,7 +370,7 @@ class JoinGroupHandlerTest {
     }
 
     @Test
-    void whatTheFormerStaticMemberWaitsForIsRefused() {
+    void thePendingJoinOfAReplacedStaticMemberIsFenced() {
         ClassicClient former = group.staticClient("s", "i1");
         long first = former.join();
         ClassicClient back = group.staticClient("s", "i1");

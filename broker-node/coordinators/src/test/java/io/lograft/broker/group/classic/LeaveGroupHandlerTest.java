@@ -29,7 +29,7 @@ class LeaveGroupHandlerTest {
     }
 
     @Test
-    void whoIsMissedLastEndsTheWaitOfTheOthers() {
+    void aRebalanceCompletesWhenTheLastMissingMemberLeaves() {
         group.becomeStable(a, b);
         long join = a.join();
         assertThat(group.isWaiting(join)).isTrue();
@@ -53,7 +53,7 @@ class LeaveGroupHandlerTest {
     }
 
     @Test
-    void whatTheMemberWaitsForIsRefused() {
+    void leavingFailsTheMembersPendingJoin() {
         long join = a.join();
         a.memberId = "a-1";
         long leave = a.leave();

@@ -135,7 +135,7 @@ class SyncGroupHandlerTest {
     }
 
     @Test
-    void whoDoesNotSyncInTimeIsRemoved() {
+    void aMemberThatDoesNotSyncInTimeIsRemoved() {
         a.timeouts = new GroupMemberTimeouts(10_000, 3_000);
         b.timeouts = a.timeouts;
         c.timeouts = a.timeouts;

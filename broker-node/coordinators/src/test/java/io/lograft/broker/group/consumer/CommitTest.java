@@ -18,7 +18,7 @@ class CommitTest {
     private final Client one = new Client(coordinator, "m1", "a").join();
 
     @Test
-    void whatAMemberReadsAndWhatItGivesUp() {
+    void aMemberMayCommitOnlyPartitionsThatItOwnsOrIsRevoking() {
         PartitionId moved = partition("a", 3);
         assertThat(one.commit(moved, 5, one.epoch)).isEqualTo(ErrorCode.NONE);
         Client two = new Client(coordinator, "m2", "a").join();
@@ -54,7 +54,7 @@ class CommitTest {
     }
 
     @Test
-    void whoJoinedAgainCommitsOnlyWhatItReadSince() {
+    void aRejoinedMemberCannotCommitWithItsOldEpoch() {
         int then = one.epoch;
         one.join();
         assertThat(one.commit(partition("a", 0), 5, then)).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
@@ -70,7 +70,7 @@ class CommitTest {
     }
 
     @Test
-    void nobodyAndStrangers() {
+    void commitsOfOutsidersAndUnknownOrExpiredMembersAreRejected() {
         Refused refused = (Refused) coordinator.call(new CommitOffsets(
                 Coordinator.GROUP, MemberRef.OUTSIDER, List.of(new OffsetCommit(partition("a", 0), 1, -1, ""))));
         assertThat(refused.code()).isEqualTo(ErrorCode.GROUP_NOT_EMPTY);

@@ -77,7 +77,7 @@ class CoordinatorChangeTest {
     }
 
     @Test
-    void whatWasBeingGivenUpIsWaitedForAWholeRebalanceTimeout() {
+    void aPendingRevocationGetsAFullRebalanceTimeoutAtTheNewCoordinator() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.told();
@@ -157,7 +157,7 @@ class CoordinatorChangeTest {
     }
 
     @Test
-    void whatAMemberThatIsAwayLosesIsFreeAtOnce() {
+    void anAbsentStaticMemberLosesVanishedPartitionsAtOnce() {
         Client one = Client.withInstance(coordinator, "m1", "i1", "a").join();
         one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         coordinator.topics(coordinator.topics().without("b"));
@@ -168,7 +168,7 @@ class CoordinatorChangeTest {
     }
 
     @Test
-    void aMemberThatLostTheAnswerGoesOn() {
+    void aMemberThatLostAHeartbeatResponseStillGetsItsAssignment() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.settle();

@@ -48,7 +48,7 @@ class LongPollTest {
     }
 
     @Test
-    void whoNeverStopsPollingNeverExpires() {
+    void aMemberThatKeepsPollingNeverExpires() {
         for (int i = 0; i < 10; i++) {
             long waiting = one.poll();
             coordinator.pass(Client.SESSION_MS / 3);
@@ -82,7 +82,7 @@ class LongPollTest {
     }
 
     @Test
-    void aMemberThatGoesOnByAnotherConnectionHasItsWholeSession() {
+    void aMemberThatPollsOnANewConnectionKeepsItsSession() {
         long broken = one.poll();
         coordinator.abandon(broken);
         coordinator.pass(ConsumerGroup.CONNECTION_GRACE_MS - 1);
@@ -102,21 +102,21 @@ class LongPollTest {
     }
 
     @Test
-    void whoJoinsAgainEndsItsOwnWait() {
+    void rejoiningCompletesTheMembersPendingPoll() {
         long waiting = one.poll();
         one.join();
         assertThat(coordinator.reply(waiting)).get().isEqualTo(one.told());
     }
 
     @Test
-    void whoLeavesHasItsWaitRefused() {
+    void leavingFailsTheMembersPendingPoll() {
         long waiting = one.poll();
         one.leave(ConsumerHeartbeat.LEAVING);
         assertThat(((Refused) coordinator.reply(waiting).orElseThrow()).code()).isEqualTo(ErrorCode.UNKNOWN_MEMBER);
     }
 
     @Test
-    void whoIsRemovedHasItsWaitRefused() {
+    void removalFailsTheMembersPendingPoll() {
         one.timeouts = new GroupMemberTimeouts(Client.SESSION_MS, 1_000);
         one.beat();
         new Client(coordinator, "m2", "a").join();
@@ -132,7 +132,7 @@ class LongPollTest {
     }
 
     @Test
-    void whatIsAskedAgainIsAnsweredALittleLater() {
+    void aRepeatedPollGetsTheSameResponseAfterAShortDelay() {
         Client two = new Client(coordinator, "m2", "a").join();
         long first = one.poll();
         assertThat(coordinator.reply(first)).isPresent();

@@ -66,7 +66,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whatComesLaterComesWithAHigherEpoch() {
+    void partitionsAssignedLaterComeWithAHigherEpoch() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         int joined = two.epoch;
@@ -77,7 +77,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whoIsNotTouchedHearsNothing() {
+    void aRebalanceDoesNotWakeAnUnaffectedMember() {
         coordinator.topics(Topics.NONE.with("a", 4).with("b", 2));
         Client one = new Client(coordinator, "m1", "a").join();
         long waiting = one.poll();
@@ -102,7 +102,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whoLeavesFreesAllAtOnce() {
+    void theLeavingMembersPartitionsAreReassignedAtOnce() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.settle();
@@ -129,7 +129,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whoIsSilentForASessionIsGone() {
+    void aMemberThatIsSilentForASessionIsRemoved() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         coordinator.pass(Client.SESSION_MS - 1);
@@ -142,7 +142,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whoDoesNotGiveUpInTimeIsGone() {
+    void aMemberThatDoesNotRevokeInTimeIsRemoved() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.told();
@@ -158,7 +158,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whatIsToBeGivenUpIsGivenUpByTheHeartbeatWithoutIt() {
+    void aPartitionIsRevokedByTheFirstHeartbeatThatOmitsIt() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         GroupReply.Assigned told = one.told();
@@ -244,7 +244,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whoJoinsAgainBeginsAnewAndNothingMoves() {
+    void aRejoiningMemberGetsAHigherEpochAndKeepsItsPartitions() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.settle();
@@ -258,7 +258,7 @@ class RebalanceTest {
     }
 
     @Test
-    void whoJoinsAgainAmidARebalanceGivesTheRestUpWithItsNextHeartbeat() {
+    void aMemberThatRejoinsDuringARebalanceRevokesTheRestWithItsNextHeartbeat() {
         Client one = new Client(coordinator, "m1", "a").join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.told();

@@ -44,7 +44,7 @@ class StaticMemberTest {
     }
 
     @Test
-    void oneThatDiedKeepsItsPlaceForASessionAndIsReplacedByWhoeverComesWithItsInstanceId() {
+    void aDeadStaticMemberKeepsItsPartitionsForASuccessorWithItsInstanceId() {
         Set<PartitionId> before = Set.copyOf(one.owned);
         long waiting = one.poll();
         coordinator.abandon(waiting);
@@ -98,7 +98,7 @@ class StaticMemberTest {
     }
 
     @Test
-    void oneThatGoesOnByAnotherConnectionIsNotReplaced() {
+    void aStaticMemberThatPollsOnANewConnectionIsNotReplaced() {
         coordinator.abandon(one.poll());
         one.poll();
         Client thief = Client.withInstance(coordinator, "m3", "i1", "a");
@@ -167,7 +167,7 @@ class StaticMemberTest {
     }
 
     @Test
-    void whatItWasToldToGiveUpIsGivenUpWhenItGoes() {
+    void leavingTemporarilyCompletesAPendingRevocation() {
         Client three = new Client(coordinator, "m3", "a").join();
         Client four = new Client(coordinator, "m4", "a").join();
         one.told();
@@ -180,7 +180,7 @@ class StaticMemberTest {
     }
 
     @Test
-    void nobodyMayTakeAnInstanceIdThatIsInUse() {
+    void anInstanceIdThatIsInUseCannotBeTaken() {
         Client thief = Client.withInstance(coordinator, "m9", "i1", "a");
         GroupReply reply = coordinator.call(thief.heartbeat(0, Set.of(), 0));
         assertThat(((Refused) reply).code()).isEqualTo(ErrorCode.BUSY);

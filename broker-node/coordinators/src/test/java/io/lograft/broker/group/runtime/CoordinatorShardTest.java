@@ -207,7 +207,7 @@ final class CoordinatorShardTest {
     }
 
     @Test
-    void whatWasAnsweredIsThereForTheNextLeader() throws Exception {
+    void acknowledgedCommitsSurviveALeaderChange() throws Exception {
         configure(0, true);
         var first = shard();
         for (long offset = 1; offset <= 100; offset++) {
@@ -255,7 +255,7 @@ final class CoordinatorShardTest {
     }
 
     @Test
-    void whoWaitsInVainIsToldWhy() throws Exception {
+    void aCommitOnAFullDiskFailsWithTheCause() throws Exception {
         configure(0, true);
         var shard = shard();
         untilServed(shard, commit(1));
@@ -327,7 +327,7 @@ final class CoordinatorShardTest {
 
     /** It had lost and regained the leadership without noticing: another leader may have decided otherwise meanwhile. */
     @Test
-    void whatWasDecidedByAnEarlierLeadershipNeverGetsIntoTheLog() throws Exception {
+    void aWriteOfAnEarlierLeadershipNeverReachesTheLog() throws Exception {
         configure(0, true);
         var shard = shard();
         untilServed(shard, commit(1));

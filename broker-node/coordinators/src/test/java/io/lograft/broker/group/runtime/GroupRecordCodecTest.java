@@ -137,7 +137,7 @@ final class GroupRecordCodecTest {
     }
 
     @Test
-    void whatNoVersionWroteIsAnError() {
+    void decodingMalformedBytesFails() {
         assertThatThrownBy(() -> GroupRecordCodec.decode(ByteString.copyFrom(new byte[] {-1, -1}), Optional.empty()))
                 .isInstanceOf(InvalidProtocolBufferException.class);
     }

@@ -59,7 +59,7 @@ final class LoneAttemptsOfQueueTest {
     }
 
     @Test
-    void aBusyWorkerIsToldOfALoneAttemptUntilAnotherHasIt() {
+    void aBusyWorkerIsNotifiedOfALoneAttemptUntilAnotherTakesIt() {
         queue.log.append("a");
         fill(WorkerIsolation.SHARED);
         crash();

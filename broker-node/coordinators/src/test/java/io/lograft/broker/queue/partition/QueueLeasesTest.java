@@ -71,7 +71,7 @@ final class QueueLeasesTest {
     }
 
     @Test
-    void whatTheLogStartPassesIsCountedUnlessItsWorkerFinishesIt() {
+    void recordsBelowTheLogStartCountAsExpiredUnlessTheirWorkerAcceptsThem() {
         queue.log.append("accepted late", "returned late", "waiting", "ready");
         queue.take(one, 3);
         queue.core.settle(

@@ -71,7 +71,7 @@ final class DeadLetterRedriveTest {
     }
 
     @Test
-    void thePositionWaitsForATopicThatCanBeRestoredWhileOtherLettersGoOn() {
+    void thePositionWaitsForARestorableTopicWhileOtherLettersAreRedriven() {
         assertThat(on(
                         NO_POSITIONS,
                         read(4, letter(0, REFUNDS), letter(1, ORDERS)),

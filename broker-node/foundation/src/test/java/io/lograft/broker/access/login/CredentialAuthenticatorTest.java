@@ -124,7 +124,7 @@ class CredentialAuthenticatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "Basic", "Basic !!", "Basic dXNlcg==", "Digest x", "Bearer x"})
-    void aHeaderThatShowsNobodyIsRefused(String header) {
+    void aHeaderWithoutValidCredentialsIsRefused(String header) {
         assertThatThrownBy(() -> credentialAuth.byHeader(header, true, "host"))
                 .isInstanceOf(RequestFailedException.class);
     }

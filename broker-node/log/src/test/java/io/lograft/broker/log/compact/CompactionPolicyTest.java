@@ -26,7 +26,7 @@ final class CompactionPolicyTest {
     }
 
     @Test
-    void whatIsNotStableStaysUntouched() {
+    void segmentsAboveTheStableOffsetAreNotCompacted() {
         assertThat(plan(30, 0, RULES)).isEqualTo(new Plan(0, 30, 0, 300, 10_000, true));
         assertThat(plan(29, 0, RULES)).isEqualTo(new Plan(0, 20, 0, 200, 10_000, true));
         assertThat(plan(9, 0, RULES)).isEqualTo(new Plan(0, 0, 0, 0, 0, false));
@@ -58,7 +58,7 @@ final class CompactionPolicyTest {
     }
 
     @Test
-    void whatIsYoungStays() {
+    void segmentsYoungerThanTheMinimumLagAreNotCompacted() {
         assertThat(plan(30, 0, new CompactionConfig(0.5, 8_000, Long.MAX_VALUE, 0))
                         .end())
                 .isEqualTo(20);
@@ -74,7 +74,7 @@ final class CompactionPolicyTest {
     }
 
     @Test
-    void whatHasWaitedLongIsDueWhateverTheRatio() {
+    void compactionIsDueAfterTheMaximumLagRegardlessOfTheRatio() {
         assertThat(plan(30, 20, new CompactionConfig(0.5, 0, 8_000, 0)).isDue()).isFalse();
         assertThat(plan(30, 20, new CompactionConfig(0.5, 0, 7_999, 0)).isDue()).isTrue();
     }

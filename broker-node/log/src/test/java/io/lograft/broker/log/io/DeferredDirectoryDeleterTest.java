@@ -75,7 +75,7 @@ class DeferredDirectoryDeleterTest {
     }
 
     @Test
-    void itEndsAfterAnyFileWhenToldSo() throws IOException {
+    void deletionCanBeStoppedAfterAnyFileAndResumed() throws IOException {
         for (int filesMax = 0; filesMax < 6; filesMax++) {
             FaultyFileStore disk = new FaultyFileStore();
             make(disk, "x");
@@ -93,7 +93,7 @@ class DeferredDirectoryDeleterTest {
     }
 
     @Test
-    void oneThatCannotBeDeletedIsToldAndDoesNotKeepTheOthers() throws IOException {
+    void anUndeletableDirectoryIsReportedAndOthersAreStillDeleted() throws IOException {
         make(store, "x");
         make(store, "y");
         deleted.markForDeletion("x", "x", "");
@@ -108,7 +108,7 @@ class DeferredDirectoryDeleterTest {
 
     /** A process that is about to end may delete the same files still. */
     @Test
-    void whatAnotherDeletesMeanwhileIsAsGoodAsDeleted() throws IOException {
+    void aConcurrentlyDeletedDirectoryCausesNoError() throws IOException {
         make(store, "x");
         make(store, "y");
         deleted.markForDeletion("x", "x", "");

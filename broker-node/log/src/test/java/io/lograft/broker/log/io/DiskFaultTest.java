@@ -64,7 +64,7 @@ final class DiskFaultTest {
     }
 
     @Test
-    void failuresThatAreOnlyAPathAreToldInWords() {
+    void exceptionsThatHoldOnlyAPathAreDescribedInWords() {
         assertThat(DiskFault.describe(new AccessDeniedException("/data/x"))).isEqualTo("permission denied: /data/x");
         assertThat(DiskFault.describe(new NoSuchFileException("/data/x")))
                 .isEqualTo("no such file or directory: /data/x");

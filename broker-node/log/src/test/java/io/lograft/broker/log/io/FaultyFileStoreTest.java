@@ -89,7 +89,7 @@ final class FaultyFileStoreTest extends FileStoreContract {
     }
 
     @Test
-    void whatWasBelowARenamedDirectoryDoesNotComeBackBelowANewOne() throws IOException {
+    void filesOfARenamedDirectoryDoNotReappearUnderItsOldNameAfterACrash() throws IOException {
         FaultyFileStore store = new FaultyFileStore();
         store.createDirectory("a");
         AtomicFileIo.replace(store, "a/file", new byte[] {1});

@@ -67,7 +67,7 @@ final class OpenFileCacheTest extends FileStoreContract {
     }
 
     @Test
-    void whatIsUsedOftenStaysOpen() throws IOException {
+    void aFrequentlyUsedFileStaysOpen() throws IOException {
         OpenFileCache three = new OpenFileCache(3);
         FileStore store = new NioFileStore(root, three);
         List<LogFile> once = new ArrayList<>();
@@ -221,7 +221,7 @@ final class OpenFileCacheTest extends FileStoreContract {
     }
 
     @Test
-    void whatIsForcedAlreadyIsNotForcedAgain() throws IOException {
+    void anUnchangedFileIsNotForcedAgain() throws IOException {
         NioFileStore store = new NioFileStore(root, openFiles);
         FailingChannel failing = new FailingChannel(
                 FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));

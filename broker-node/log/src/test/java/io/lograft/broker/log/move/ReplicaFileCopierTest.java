@@ -102,7 +102,7 @@ final class ReplicaFileCopierTest {
     }
 
     @Test
-    void aTruncatedLogIsCopiedAnew() throws IOException {
+    void aTruncatedLogIsCopiedAgain() throws IOException {
         ReplicaFileCopier copy = copy();
         copy.round(Map.of(0L, 7L, 7L, 2L));
         append(SECOND, 0, "xy");
@@ -111,7 +111,7 @@ final class ReplicaFileCopierTest {
     }
 
     @Test
-    void aReplacedSegmentIsCopiedAnewAndADeletedOneIsGone() throws IOException {
+    void aReplacedSegmentIsCopiedAgainAndADeletedOneIsRemoved() throws IOException {
         ReplicaFileCopier copy = copy();
         copy.round(Map.of(0L, 7L, 7L, 2L));
         write(NAME + "/new", "zzzzzzz");

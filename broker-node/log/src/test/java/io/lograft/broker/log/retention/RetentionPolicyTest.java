@@ -110,7 +110,7 @@ class RetentionPolicyTest {
     }
 
     @Test
-    void whatWasJustWrittenWithTimestampsOfLongAgoStaysForADay() {
+    void aNewSegmentWithOldTimestampsIsKeptForADay() {
         segment(100, NOW_MS, DAY_MS);
         segment(100, NOW_MS, DAY_MS - 1);
         emptyActive();
@@ -159,7 +159,7 @@ class RetentionPolicyTest {
 
     /** Over random logs: what is decided is a boundary of segments, and what stays meets every limit. */
     @Test
-    void whatGoesAlwaysHasAReason() {
+    void everyDeletedSegmentExceedsTheTimeOrSizeLimit() {
         for (long seed = 1; seed <= 2_000; seed++) {
             Random random = new Random(seed);
             segments.clear();

@@ -84,7 +84,7 @@ final class NamedProducerSequenceCheckerTest {
     }
 
     @Test
-    void whatIsNewOnlyInPartIsOutOfOrder() {
+    void aPartlyDuplicateBatchIsOutOfOrder() {
         append(70, 3, 10);
         assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 72");
         append(73, 1, 13);
@@ -92,7 +92,7 @@ final class NamedProducerSequenceCheckerTest {
     }
 
     @Test
-    void whatWasSkippedIsNoDuplicate() {
+    void aSkippedSequenceIsOutOfOrderAndNotADuplicate() {
         append(70, 3, 10);
         append(80, 3, 13);
         assertRefused(check(75, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped sequences 73 to 79");
@@ -176,7 +176,7 @@ final class NamedProducerSequenceCheckerTest {
     }
 
     @Test
-    void sequencesGoOnInTheNextEpochAndNoEpochFencesTheOneBefore() {
+    void sequencesContinueInTheNextEpochWithoutFencingThePreviousOne() {
         long border = 1L << 31;
         append(border - 2, 2, 10);
         append(border, 2, 12);
@@ -194,7 +194,7 @@ final class NamedProducerSequenceCheckerTest {
     }
 
     @Test
-    void aProducerThatIsNotKnownGoesOnOnlyIfItKnowsThat() {
+    void anUnknownProducerIsAcceptedOnlyIfItClaimsNoPreviousSequence() {
         SequenceCheckResult check = states.check(batch(80, 1, 0), new SentSequences(0, 72));
         assertRefused(check, ErrorCode.UNKNOWN_PRODUCER, "it sent sequence 72 before");
         append(80, 1, 13, new SentSequences(0, 0));
@@ -239,7 +239,7 @@ final class NamedProducerSequenceCheckerTest {
     }
 
     @Test
-    void whatIsSaidBesideTheBatchMustFit() {
+    void sentSequencesThatContradictTheBatchAreRejected() {
         assertRefused(
                 states.check(batch(5, 2, 0), new SentSequences(6, 0)), ErrorCode.INVALID_REQUEST, "first_sequence 6");
         assertRefused(

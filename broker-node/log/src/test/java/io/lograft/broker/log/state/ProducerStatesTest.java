@@ -147,7 +147,7 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void aDamagedSnapshotIsTold() {
+    void aDamagedSnapshotIsDetected() {
         append(3, 0, 2, 100);
         byte[] bytes = ProducerSnapshotCodec.encode(states.entries());
         for (int i = 0; i < bytes.length; i++) {

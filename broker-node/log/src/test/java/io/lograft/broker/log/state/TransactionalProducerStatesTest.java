@@ -55,7 +55,7 @@ final class TransactionalProducerStatesTest {
     }
 
     @Test
-    void inTheOldFlowSequencesGoOnAndAProducerWithOnlyAMarkerCountsAsUnknown() {
+    void inTheOldFlowSequencesContinueAndAProducerWithOnlyAMarkerCountsAsUnknown() {
         end(ID, 2, 0, 10);
         assertThat(states.lastOf(ID)).isEmpty();
         assertThat(error(states.check(batch(2, 9)))).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);

@@ -174,7 +174,7 @@ final class AdminServiceApiTest {
 
     /** A command that the metadata log does not take would depose the controller. */
     @Test
-    void whatIsTooLongForTheMetadataLogIsRefusedBeforeItIsACommand() {
+    void anOversizedRequestIsRefusedBeforeItBecomesAMetadataCommand() {
         String endless = "x".repeat(600_000);
         CreateTopicsResponse created = create(
                 NewTopic.newBuilder().setName(endless),

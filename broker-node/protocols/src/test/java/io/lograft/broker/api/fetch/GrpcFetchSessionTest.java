@@ -163,7 +163,7 @@ final class GrpcFetchSessionTest {
     }
 
     @Test
-    void aLaterFailureIsTold() {
+    void aLaterReadFailureIsSentToTheClient() {
         send(assign(FuzzedBroker.LED, 0, 1));
         source.fail("the bucket is gone");
         settle();
@@ -174,7 +174,7 @@ final class GrpcFetchSessionTest {
     }
 
     @Test
-    void allRefusalsAreToldWhileAnotherPartitionWaits() {
+    void allRefusalsAreSentWhileAnotherPartitionWaits() {
         send(assign(FuzzedBroker.FOLLOWED, 0, 1)
                 .mergeFrom(assign(FuzzedBroker.REFILLED, 0, 2).build())
                 .mergeFrom(assign(FuzzedBroker.LED, 0, 3).build()));

@@ -79,7 +79,7 @@ final class LeadershipAdminOperationsTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedAsAWhole() {
+    void anInvalidElectionRequestIsRefusedAsAWhole() {
         cluster.topic("orders", 1);
         assertThat(refusal("orders", ElectionType.ELECTION_TYPE_UNSPECIFIED)).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(refusal("nope", ElectionType.ELECTION_TYPE_PREFERRED)).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
@@ -105,7 +105,7 @@ final class LeadershipAdminOperationsTest {
     }
 
     @Test
-    void fencingIsToldWithItsReasonAndItsAge() {
+    void fencingIsReportedWithItsReasonAndItsAge() {
         cluster.topic("orders", 3);
         ClusterImage start = cluster.image();
         history.changed(ClusterImage.empty(), start, 1_000);

@@ -41,7 +41,7 @@ final class ReassignmentAdminOperationsTest {
     }
 
     @Test
-    void whatIsUnderWayIsShownAndCanBeCancelled() {
+    void aRunningReassignmentIsShownAndCanBeCancelled() {
         cluster.topic("orders", 1);
         List<Integer> former = partition(0).getReplicasList();
         reassign(request(target("orders", 0, 1)));
@@ -60,7 +60,7 @@ final class ReassignmentAdminOperationsTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedAsAWhole() {
+    void anInvalidReassignmentRequestIsRefusedAsAWhole() {
         cluster.topic("orders", 1);
         assertThat(refusal(ReassignPartitionsRequest.newBuilder())).startsWith("0 partitions in one request");
         assertThat(refusal(request(target("orders", 0, 1), target("orders", 0, 2))))

@@ -241,7 +241,7 @@ final class MetadataServiceApiTest {
     }
 
     @Test
-    void aWatchBeginsWithEverythingAndGoesOnWithWhatChanged() {
+    void aWatchSendsAFullSnapshotAndThenOnlyChanges() {
         cluster.topic("orders", 1);
         cluster.topic("other", 1);
         RecordingClient<WatchMetadataResponse> client = watch(WatchMetadataRequest.getDefaultInstance());

@@ -86,7 +86,7 @@ final class ReplicaLogStateCollectorTest {
     }
 
     @Test
-    void askedForItsOwnOnlyItAsksNobody() {
+    void aLocalOnlyRequestQueriesNoOtherBroker() {
         for (TopicDescription topic : states.withLocal(descriptions(), false)) {
             for (PartitionDescription partition : topic.getPartitionsList()) {
                 assertThat(partition.hasLogState()).isEqualTo(partition.getLeader() == 1);

@@ -202,7 +202,7 @@ final class LeaderOffsetsTest {
     }
 
     @Test
-    void theLastRecordOfANameIsTold() throws Exception {
+    void theLastOffsetAndSequenceOfANamedProducerAreReturned() throws Exception {
         OffsetQuery query = query().setLastOfProducer("loader").build();
         assertThat(offsets.find(query).get(20, TimeUnit.SECONDS).getOffset()).isEqualTo(-1);
         long sequence = (1L << 31) + 7;
@@ -228,7 +228,7 @@ final class LeaderOffsetsTest {
 
     /** The barrier has passed; the loop of the replica has not heard of it yet, or never will. */
     @Test
-    void theEndIsNotToldWhereTheMetadataSayThatAnotherLeads() throws Exception {
+    void theLatestOffsetIsRefusedIfTheMetadataNamesAnotherLeader() throws Exception {
         append(0, 300);
         assertThat(offsets.find(query().setLatest(true).build())
                         .get(20, TimeUnit.SECONDS)

@@ -111,7 +111,7 @@ final class LogDirectoryServiceApiTest {
     }
 
     @Test
-    void whatNamesNothingIsRefused() {
+    void anInvalidTopicPartitionOrBrokerIsRefused() {
         move(SELF, "", 0);
         move(SELF, "orders", -1);
         move(-1, "orders", 0);

@@ -31,7 +31,7 @@ final class DescribeConfigsHandlerTest {
 
     @ParameterizedTest
     @ValueSource(bytes = {KafkaProtocolConstants.TOPIC_CONFIG, KafkaProtocolConstants.GROUP_CONFIG})
-    void whatIsDescribedCanBeSentBackAtEachMetadataVersion(byte type) {
+    void describedConfigsAreAcceptedByAlterConfigsAtEachMetadataVersion(byte type) {
         for (int version = Feature.EXTENDED_SETTINGS.version(); version <= MetadataVersion.LATEST; version++) {
             broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(version));
             AlterConfigsRequestData request = new AlterConfigsRequestData().setValidateOnly(true);

@@ -68,7 +68,7 @@ final class TopicHandlersTest {
     }
 
     @Test
-    void whatCannotBeIsRefusedAsAnAssignment() {
+    void anImpossibleReplicaAssignmentIsRefused() {
         assertThat(Errors.forCode(create("a", List.of(1, 77)).errorCode()))
                 .isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
         assertThat(Errors.forCode(create("a", List.of(1, -2)).errorCode()))

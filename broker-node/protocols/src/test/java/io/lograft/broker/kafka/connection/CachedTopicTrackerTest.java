@@ -45,7 +45,7 @@ final class CachedTopicTrackerTest {
     }
 
     @Test
-    void aConnectionThatHasWrittenToTheReplacedTopicIsOutdatedUntilItIsTold() {
+    void aConnectionThatHasWrittenToTheReplacedTopicIsOutdatedUntilOneWriteIsRefused() {
         connection.wroteToReplaceable(orders());
         assertThat(connection.refusesWrite(orders(), RESTORED_MS)).isFalse();
         assertThat(connection.hasOutdatedTopic(world.image())).isFalse();

@@ -153,7 +153,7 @@ final class IncrementalFetchSessionTest {
     }
 
     @Test
-    void aFailureIsToldUntilItIsOver() {
+    void aPartitionsErrorIsRepeatedUntilTheSessionForgetsThePartition() {
         FetchResponseData first = fetch(0, 0, at(0, 4), at(9, 0));
         assertThat(only(fetch(first.sessionId(), 1)).errorCode())
                 .isEqualTo(only(fetch(first.sessionId(), 2)).errorCode());
@@ -161,7 +161,7 @@ final class IncrementalFetchSessionTest {
     }
 
     @Test
-    void aSessionThatIsNotKnownIsBegunAnew() {
+    void anUnknownOrClosedSessionOrAWrongEpochIsAnError() {
         int session = fetch(0, 0, at(0, 4)).sessionId();
         assertThat(error(fetch(session, 7))).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
         assertThat(error(fetch(session + 1, 1))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);

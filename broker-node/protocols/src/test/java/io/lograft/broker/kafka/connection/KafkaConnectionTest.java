@@ -129,7 +129,7 @@ final class KafkaConnectionTest {
 
     /** A consumer that closes in a hurry commits, leaves its group, and does not stay for the answers. */
     @Test
-    void whatAClientAskedForBeforeItWentIsStillDone() {
+    void queuedRequestsStillRunAfterTheClientDisconnects() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2), heartbeat(3));
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1);
@@ -140,7 +140,7 @@ final class KafkaConnectionTest {
     }
 
     @Test
-    void whatAMutedClientAskedForBeforeItWentIsStillDone() {
+    void requestsOfAMutedClientStillRunAfterItDisconnects() {
         EmbeddedChannel channel = connect();
         channel.pipeline().get(KafkaFrameDecoder.class).mute(true);
         channel.writeInbound(heartbeat(1), heartbeat(2));
@@ -150,7 +150,7 @@ final class KafkaConnectionTest {
     }
 
     @Test
-    void aCallThatWantsNoAnswerLetsTheNextOneGoOn() {
+    void aRequestWithoutAResponseDoesNotBlockTheNext() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(produce(1), heartbeat(2));
         begun.getFirst().end();
@@ -245,7 +245,7 @@ final class KafkaConnectionTest {
         "Metadata 99, 000000080003006300000001",
         "a heartbeat that ends early, 00000008000c000000000001",
     })
-    void whatIsNoRequestEndsTheConnection(String what, String bytes) {
+    void aMalformedRequestClosesTheConnection(String what, String bytes) {
         EmbeddedChannel channel = connect();
         channel.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(bytes)));
         assertThat(channel.isOpen()).as(what).isFalse();

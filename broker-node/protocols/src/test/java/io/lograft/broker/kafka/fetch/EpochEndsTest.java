@@ -96,7 +96,7 @@ final class EpochEndsTest {
 
     @ParameterizedTest(name = "offset {0} after epoch {1}: it ends at {2}")
     @CsvSource({"6, 2, 4", "9, 2, 4", "9, 3, 6", "2, 1, 0"})
-    void aFetchBeyondItsLastEpochIsToldAtOnceWhereThatEnds(long offset, int lastEpoch, long end) {
+    void aFetchBeyondItsLastEpochGetsTheDivergingEpochAtOnce(long offset, int lastEpoch, long end) {
         PartitionData answer = fetchAfterAWrite(offset, lastEpoch);
 
         assertThat(answer.errorCode()).isZero();

@@ -216,7 +216,7 @@ final class RackFetchTest {
     }
 
     @Test
-    void aSessionIsToldOfAFollowerThoughNothingElseHasChanged() {
+    void aSessionGetsThePreferredReplicaThoughNothingElseHasChanged() {
         announceOthersAddress();
         beFollowed(FollowerReadState.WELCOME);
         FetchResponseData first =

@@ -52,7 +52,7 @@ final class ConsumerHeartbeatTest {
 
     /** Each request here comes by a new connection. */
     @Test
-    void whatAMemberLeavesOutStaysAsItWas() {
+    void fieldsOmittedFromAHeartbeatKeepTheirValues() {
         ConsumerGroupHeartbeatResponseData joined =
                 ask(joining().setInstanceId("i").setSubscribedTopicNames(List.of(ServedBroker.TOPIC)));
         assertThat(joined.assignment().topicPartitions()).isNotEmpty();
@@ -69,7 +69,7 @@ final class ConsumerHeartbeatTest {
     }
 
     @Test
-    void aSecondMemberWithAnInstanceIdIsToldThatItLost() {
+    void aSecondMemberWithTheSameInstanceIdGetsUnreleasedInstanceId() {
         assertThat(error(joining().setInstanceId("host-1"))).isEqualTo(Errors.NONE);
         assertThat(error(joining().setMemberId("two").setInstanceId("host-1")))
                 .isEqualTo(Errors.UNRELEASED_INSTANCE_ID);

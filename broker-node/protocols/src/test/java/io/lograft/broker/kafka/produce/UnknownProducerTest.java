@@ -30,7 +30,7 @@ final class UnknownProducerTest {
     }
 
     @Test
-    void aForgottenProducerGoesOnWithItsNextAttempt() {
+    void aForgottenProducerIsAcceptedOnItsRetry() {
         assertToBeSentAgain(batch(70));
         assertToBeSentAgain(batch(71));
         assertThat(send(batch(70))).isEqualTo(Errors.NONE);

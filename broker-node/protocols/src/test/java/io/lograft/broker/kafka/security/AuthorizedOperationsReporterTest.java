@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class AuthorizedOperationsReporterTest {
 
     @Test
-    void aUserIsToldWhatItsRightsImply() {
+    void authorizedOperationsIncludeImpliedOnes() {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put(AccessRule.allow("app", Operation.READ, "orders"));
         Caller app = access.caller("app", "");

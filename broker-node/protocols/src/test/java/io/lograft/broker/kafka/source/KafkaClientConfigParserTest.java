@@ -81,7 +81,7 @@ final class KafkaClientConfigParserTest {
             ssl.key.password=hunter2\\users | Write each backslash twice
             sasl.mechanism=AWS_MSK_IAM~sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler | Sign in with SCRAM
             """)
-    void whatIsInTheWayIsNamedWithoutASecret(String lines, String reason) {
+    void anUnusableConfigIsExplainedWithoutRevealingASecret(String lines, String reason) {
         assertThatThrownBy(() -> open(SASL + lines).close())
                 .isInstanceOf(RequestFailedException.class)
                 .hasMessageContaining(reason)

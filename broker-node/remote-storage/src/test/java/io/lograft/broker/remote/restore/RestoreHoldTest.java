@@ -320,7 +320,7 @@ final class RestoreHoldTest {
     }
 
     @Test
-    void whatTheOriginalHasDeletedIsSkippedAfterATakeOverToo() {
+    void recordsThatTheOriginalDeletedAreSkippedAfterATakeOverToo() {
         takesOver = true;
         long first = deleteBelow(restoreWithUnreadRecords(100), 25);
         assertThat(broker().image().remote().takenOver()).isNotEmpty();

@@ -361,7 +361,7 @@ final class StageRestoreTest {
 
     /** No backup shows the rewinding, if the stage is past its former offset again by the next one. */
     @Test
-    void whatItCommitsBeforeItCanBeRewoundIsNoCheckpoint() {
+    void anOffsetCommittedBeforeTheGroupCanBeRewoundIsNotACheckpoint() {
         loseTwoOfFourResults();
         doneCount++;
         broker.pass(3_000);

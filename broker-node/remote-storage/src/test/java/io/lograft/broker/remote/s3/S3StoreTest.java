@@ -209,7 +209,7 @@ final class S3StoreTest {
     }
 
     @Test
-    void aWrongRegionIsToldWithTheRightOne() {
+    void theErrorForAWrongRegionNamesTheRightOne() {
         stub.refuses(301, "PermanentRedirect", "elsewhere", "x-amz-bucket-region", "us-west-2");
 
         assertThatThrownBy(() -> store().list("", ""))

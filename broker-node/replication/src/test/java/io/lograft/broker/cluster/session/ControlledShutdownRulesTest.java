@@ -53,7 +53,7 @@ class ControlledShutdownRulesTest {
     }
 
     @Test
-    void nobodyWaitsForReplicasThatAReassignmentAdds() {
+    void shutdownDoesNotWaitForReplicasThatAReassignmentAdds() {
         ClusterImage image = image(false, false, 1, 2);
         PartitionImage partition = image.partition(new PartitionId(TOPIC, 0)).orElseThrow();
         MetadataRecord moving = new MetadataRecord.PartitionRecord(

@@ -33,7 +33,7 @@ final class DiskSpaceBudgetTest {
     }
 
     @Test
-    void whatIsRefusedFromTheFirstQuarterOfTheReserveLeavesTheSecond() {
+    void exhaustingAQuarterOfTheReserveLeavesTheRestOfItsHalf() {
         DiskSpaceBudget diskBudget = new DiskSpaceBudget();
         diskBudget.measured(1_000, 20_000);
         assertThat(diskBudget.takeFromQuarterOfReserve(250)).isTrue();

@@ -22,7 +22,7 @@ final class ReplicationMessageDecoderTest {
 
     /** A follower outside the in-sync set would make itself a log that starts there. */
     @Test
-    void noFollowerIsToldToGoOnBelowZero() {
+    void aNegativeTruncationOffsetIsRejected() {
         Following following = Following.newBuilder()
                 .setTopicId(WireBytes.topicId(new TopicId(1, 2)))
                 .setStartOver(true)

@@ -71,7 +71,7 @@ public abstract class SchemaProperties<S> {
 
     @Test
     @Tag("slow")
-    void whatIsAcknowledgedIsServedWithItsMeaningAndFoundAgain() throws Exception {
+    void aRegisteredSchemaKeepsItsMeaningAndIsFoundInEverySpelling() throws Exception {
         List<String> texts = schemas(0);
         List<S> originals = referenceParse(texts);
         List<String> served = new ArrayList<>();

@@ -100,7 +100,7 @@ final class SchemaUsageFinderTest {
     }
 
     @Test
-    void whatCannotBeReadKeepsTheSchema() {
+    void anUnreadableOrRestorableTopicPreventsDeletingTheSchema() {
         records.ids.put("dark", List.of());
         records.leaderless.add("dark");
         records.restorable.addAll(List.of("orders", "unrelated"));

@@ -30,7 +30,7 @@ final class DataContractsTest {
             'metadata':{'tags':['PII']}                     | metadata.tags must be an object
             'schemaTagsToAdd':[{}]                          | schemaTagsToAdd is not supported
             """)
-    void whatWouldBeIgnoredOrUnreadableIsRefusedByName(String field, String refusal) {
+    void anUnsupportedOrMalformedFieldIsRefusedByName(String field, String refusal) {
         assertThat(api.register("s", "'int'", "," + field).body()).contains("42201", refusal);
     }
 

@@ -54,7 +54,7 @@ class UncleanSchemaLogTest {
     }
 
     @Test
-    void whatAnotherBrokerHasDoneSinceTheElectionStays() {
+    void aSchemaThatAnotherBrokerRegisteredSinceTheElectionIsKept() {
         register(witness, "lost", "\"int\"");
         register(witness, "taken", "\"long\"");
 

@@ -15,7 +15,7 @@ class ConsumerGroupSimulationTest {
 
     @Test
     @Tag("seeded")
-    void nothingIsReadTwiceNothingGoesBackAndNobodyHangs() {
+    void noRecordIsReadTwiceNoOffsetGoesBackAndNoMemberHangs() {
         int faults = 0;
         for (long seed : TestSeeds.of(SEEDS).toArray()) {
             try {

@@ -143,7 +143,7 @@ class TieringScenarioTest {
 
     @Test
     @Tag("slow")
-    void writesGoOnAndNoReplicaDropsARecordWhileTheStoreStalls() {
+    void writesContinueAndNoReplicaDropsARecordWhileTheStoreStalls() {
         tell(TieringScenarioTest::keepsAll, () -> {
             bucket().troubleAll(SimBucket.Trouble.STALLED);
             pass(500);
@@ -159,7 +159,7 @@ class TieringScenarioTest {
 
     /** An upload that needs the leader's stuck disk never ends, so only some seeds get as far as the power cut. */
     @Test
-    void afterAPowerCutOfAllTheLogGoesOnAtTheRemoteEnd() {
+    void afterAPowerCutOfAllBrokersTheLogResumesAtTheRemoteEnd() {
         AtomicBoolean hasLostPower = new AtomicBoolean();
         Iterator<SimCluster> clusters = clustersThat(drawn -> keepsAll(drawn) && drawn.losesTails())
                 .limit(10)

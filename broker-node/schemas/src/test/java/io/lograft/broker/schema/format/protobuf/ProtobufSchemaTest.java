@@ -157,7 +157,7 @@ final class ProtobufSchemaTest {
             option (since) = 2024-01-31; message A {}            | A
             package option.v1; message A { oneof o { option.v1.A a = 1; } } | option.v1.A
             """)
-    void whatAnEarlierReleaseStoredStillParsesThoughProtocRefusesIt(String text, String name) throws Exception {
+    void aSchemaStoredByAnEarlierReleaseStillParsesThoughProtocRefusesIt(String text, String name) throws Exception {
         assertThat(SchemaParser.ofStored(SchemaFormat.PROTOBUF, text, List.of()).recordName())
                 .isEqualTo(name);
         assertThatThrownBy(() -> exactly(text)).isInstanceOf(InvalidSchemaException.class);
