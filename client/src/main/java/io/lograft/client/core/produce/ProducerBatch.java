@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A closed batch of one partition in the producer, with its send and retry state. Owned by: client loop, once it has
- * left the accumulator.
+ * A closed batch of one partition in the producer, with its {@linkplain ProducerBatchState state}. Owned by: client
+ * loop, once it has left the accumulator.
  */
 public final class ProducerBatch {
     private final byte[] bytes;
@@ -25,10 +25,8 @@ public final class ProducerBatch {
     private final int reservedBytes;
     private final ProducedRecordCallback[] outcomes;
 
-    /** True while a response to the batch is expected. */
-    boolean isOutstanding;
-    /** True once some copy of the batch may have been appended without our knowing. */
-    boolean isUncertain;
+    private ProducerBatchState state = ProducerBatchState.WAITING;
+
     /** The id of the latest send. Rejections of earlier sends are ignored. */
     long correlationId = -1;
 
@@ -38,8 +36,6 @@ public final class ProducerBatch {
     Failure lastRefusal;
     /** The last sequence that a named producer sent to the partition before this batch; 0 for none. */
     long previousSequence;
-
-    private boolean isDone;
 
     ProducerBatch(
             byte[] bytes,
@@ -100,7 +96,28 @@ public final class ProducerBatch {
     }
 
     public boolean isDone() {
-        return isDone;
+        return state.isDone();
+    }
+
+    ProducerBatchState state() {
+        return state;
+    }
+
+    boolean isInFlight() {
+        return state.isInFlight();
+    }
+
+    boolean isUncertain() {
+        return state.isUncertain();
+    }
+
+    /** Changes the state. Returns false, and changes nothing, if that transition is illegal. */
+    boolean tryBecome(ProducerBatchState next) {
+        boolean isLegal = state.canBecome(next);
+        if (isLegal) {
+            state = next;
+        }
+        return isLegal;
     }
 
     /** Writes identity and sequence into the header, and renews the checksum. */
@@ -121,17 +138,14 @@ public final class ProducerBatch {
     }
 
     /**
-     * Splits a batch of at least two records into halves that replace it. They inherit its producer identity and its
-     * uncertainty.
+     * Returns the halves of a batch of at least two records. They wait to be sent, and inherit its producer identity
+     * and its uncertainty.
      */
     List<ProducerBatch> halves() {
         RecordBatch whole = RecordBatch.of(bytes);
         RecordCursor records = whole.records();
         int middle = recordCount / 2;
-        List<ProducerBatch> halves =
-                List.of(part(whole.header(), records, 0, middle), part(whole.header(), records, middle, recordCount));
-        isDone = true;
-        return halves;
+        return List.of(part(whole.header(), records, 0, middle), part(whole.header(), records, middle, recordCount));
     }
 
     /** Returns true if a named producer's sequences in this batch have gaps. */
@@ -166,7 +180,7 @@ public final class ProducerBatch {
         long previous = from == 0 ? previousSequence : outcomes[from - 1].sequence();
         ProducerBatch created = new ProducerBatch(
                 part, Arrays.copyOfRange(outcomes, from, to), to - from, createdMs, reserved, previous);
-        created.isUncertain = isUncertain;
+        created.state = isUncertain() ? ProducerBatchState.WAITING_UNCERTAIN : ProducerBatchState.WAITING;
         if (identity != null) {
             created.identity = identity;
             created.baseSequence = sequenceAt(header, from);
@@ -192,8 +206,7 @@ public final class ProducerBatch {
 
     /** Completes all records as acknowledged, unless the batch is already done. */
     public void acknowledge(ProducerBatchAck ack) {
-        if (!isDone) {
-            isDone = true;
+        if (tryBecome(ProducerBatchState.ACKNOWLEDGED)) {
             for (int i = 0; i < recordCount; i++) {
                 outcomes[i].acknowledged(ack, i);
             }
@@ -202,8 +215,7 @@ public final class ProducerBatch {
 
     /** Fails all records, unless the batch is already done. */
     public void fail(Failure failure) {
-        if (!isDone) {
-            isDone = true;
+        if (tryBecome(ProducerBatchState.FAILED)) {
             for (int i = 0; i < recordCount; i++) {
                 outcomes[i].failed(failure);
             }
