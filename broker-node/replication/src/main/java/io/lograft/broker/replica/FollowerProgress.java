@@ -44,15 +44,6 @@ final class FollowerProgress {
         static final Acknowledged NONE = new Acknowledged(UNKNOWN, UNKNOWN, false, UNKNOWN, FollowerReadState.REFUSED);
     }
 
-    /**
-     * Which tombstones and transaction markers a follower can do without. The bounds are fixed for a session.
-     *
-     * @param tombstonesNeededFrom the follower has no record that a tombstone below this offset deletes
-     * @param goneBelowAtFollow compaction had removed the tombstones and markers below this offset before the session
-     * @param compactedBelowAtFollow the follower was told that the batches below this offset are compacted
-     */
-    record CompactionBounds(long tombstonesNeededFrom, long goneBelowAtFollow, long compactedBelowAtFollow) {}
-
     private final BrokerId id;
     private final FollowerSendState sendState = new FollowerSendState();
     private final FollowerLagTracker lag;
@@ -67,7 +58,7 @@ final class FollowerProgress {
     /** Invariants: {@code flushedOffset <= logEndOffset <= sentOffset}, and the log end never falls in a session. */
     private Acknowledged acknowledged = Acknowledged.NONE;
 
-    private CompactionBounds compaction = new CompactionBounds(0, 0, 0);
+    private CompactionBounds compaction = CompactionBounds.NONE;
 
     FollowerProgress(BrokerId id, long brokerEpoch, long nowMs) {
         this.id = id;
@@ -79,8 +70,8 @@ final class FollowerProgress {
 
     /** Starts a session for an accepted Follow request. Sending continues at {@code startOffset}. */
     void follow(ReplicaEvent.FollowReceived request, long startOffset, CompactionBounds bounds) {
-        Check.transition(state == State.DISCONNECTED, state, State.TRUNCATING, "a follower");
-        Check.that(request.number() > session.number(), "the leader accepts a stale Follow request");
+        check(state == State.DISCONNECTED, "the leader starts a second session");
+        check(request.number() > session.number(), "the leader accepts a stale Follow request");
         state = State.TRUNCATING;
         session = new Session(request.streamId(), request.kind(), request.number());
         acknowledged = Acknowledged.NONE;
@@ -97,8 +88,8 @@ final class FollowerProgress {
 
     /** Records a {@linkplain #isPlausible plausible} acknowledgement of the current session. */
     void acknowledged(ReplicaEvent.FollowerAcked ack) {
-        Check.transition(isFollowing(), state, State.REPLICATING, "a follower");
-        Check.that(isPlausible(ack), "the leader counts an impossible acknowledgement");
+        check(isFollowing(), "the leader counts an acknowledgement without a session");
+        check(isPlausible(ack), "the leader counts an impossible acknowledgement");
         if (hasConsumers() && ack.readers() == FollowerReadState.REFUSED) {
             // Its read lease may have expired, and on an idle partition no other message would renew it.
             sendState.resendHighWatermark();
@@ -119,7 +110,7 @@ final class FollowerProgress {
 
     /** Ends the session with an error. The follower sends a new Follow request after a backoff. */
     void refuse(long nowMs, ErrorCode code, String message, List<ReplicaEffect> effects) {
-        Check.that(isFollowing(), "the leader refuses a follower that has no session");
+        check(isFollowing(), "the leader refuses a follower that has no session");
         effects.add(new ReplicaEffect.RefuseFollow(id, streamId(), number(), code, message));
         disconnect(nowMs);
     }
@@ -130,6 +121,21 @@ final class FollowerProgress {
         brokerEpoch = newBrokerEpoch;
         session = Session.NONE;
         acknowledged = Acknowledged.NONE;
+    }
+
+    /** Checks an invariant. The message gets this follower's state, which is printed only if the check fails. */
+    private void check(boolean holds, String message) {
+        if (!holds) {
+            Check.that(false, message + ": " + this);
+        }
+    }
+
+    /** Returns the state in one line, as in {@code follower 2 REPLICATING follow=1 stream=20 IN_SYNC flushed=4 …}. */
+    @Override
+    public String toString() {
+        return "follower " + id + " " + state + " follow=" + number() + " stream=" + streamId() + " " + session.kind()
+                + " flushed=" + flushedOffset() + " logEnd=" + logEndOffset() + " sent=" + sentOffset()
+                + (isReadyToSend() ? "" : " paused") + (isThrottled ? " throttled" : "");
     }
 
     // ---- the session
@@ -148,6 +154,10 @@ final class FollowerProgress {
 
     long number() {
         return session.number();
+    }
+
+    CompactionBounds compaction() {
+        return compaction;
     }
 
     boolean isFollowing() {
@@ -240,23 +250,5 @@ final class FollowerProgress {
         return hasConsumers()
                 ? sendState.eagerUpdateDueMs(highWatermark, settings)
                 : sendState.lazyUpdateDueMs(highWatermark);
-    }
-
-    /** Returns whether compaction may have removed a tombstone that the follower still needs. */
-    boolean mayMissTombstone(long tombstonesGoneBelow) {
-        return sentOffset() < tombstonesGoneBelow && compaction.tombstonesNeededFrom() < tombstonesGoneBelow;
-    }
-
-    /**
-     * Returns whether the follower may have a batch whose transaction marker was removed during this session. Unlike a
-     * tombstone, a marker is needed even for a batch from the compacted part: without it the transaction stays open.
-     */
-    boolean mayMissMarker(long markersGoneBelow) {
-        return sentOffset() < markersGoneBelow && compaction.goneBelowAtFollow() < markersGoneBelow;
-    }
-
-    /** Returns whether a repair may have brought back superseded records that the follower would take for compacted. */
-    boolean mayGetSupersededRecords(long compactedBelow) {
-        return Math.max(sentOffset(), compactedBelow) < compaction.compactedBelowAtFollow();
     }
 }

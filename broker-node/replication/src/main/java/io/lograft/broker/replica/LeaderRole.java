@@ -153,9 +153,7 @@ final class LeaderRole {
                 resumePoint.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow);
         follower.disconnect(nowMs);
         follower.follow(
-                event,
-                resumePoint.offset(),
-                new FollowerProgress.CompactionBounds(tombstonesNeededFrom, gone, log.compactedBelow()));
+                event, resumePoint.offset(), new CompactionBounds(tombstonesNeededFrom, gone, log.compactedBelow()));
         effects.add(new ReplicaEffect.SendFollowing(
                 event.follower(),
                 event.streamId(),
@@ -307,7 +305,9 @@ final class LeaderRole {
             follower.refuse(nowMs, ErrorCode.OFFSET_OUT_OF_RANGE, "the log starts at " + log.logStartOffset(), effects);
             return;
         }
-        if (follower.mayMissTombstone(log.tombstonesGoneBelow()) || follower.mayMissMarker(log.markersGoneBelow())) {
+        CompactionBounds bounds = follower.compaction();
+        if (bounds.mayMissTombstone(follower.sentOffset(), log.tombstonesGoneBelow())
+                || bounds.mayMissMarker(follower.sentOffset(), log.markersGoneBelow())) {
             follower.refuse(
                     nowMs,
                     ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -315,7 +315,7 @@ final class LeaderRole {
                     effects);
             return;
         }
-        if (follower.mayGetSupersededRecords(log.compactedBelow())) {
+        if (bounds.mayGetSupersededRecords(follower.sentOffset(), log.compactedBelow())) {
             follower.refuse(
                     nowMs,
                     ErrorCode.OFFSET_OUT_OF_RANGE,

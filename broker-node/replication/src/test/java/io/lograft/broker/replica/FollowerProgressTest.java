@@ -34,7 +34,7 @@ class FollowerProgressTest {
     @Test
     void anAcknowledgementNeedsASessionAndPossibleOffsets() {
         assertThatThrownBy(() -> acknowledge(0))
-                .hasMessage("a follower is DISCONNECTED, and cannot become REPLICATING");
+                .hasMessageContainingAll("without a session", "follower 2 DISCONNECTED");
 
         follow(1);
         acknowledge(5);
@@ -47,7 +47,7 @@ class FollowerProgressTest {
         follow(2);
         follower.disconnect(0);
 
-        assertThatThrownBy(() -> follow(2)).hasMessage("the leader accepts a stale Follow request");
+        assertThatThrownBy(() -> follow(2)).hasMessageContainingAll("stale Follow request", "follow=2");
     }
 
     @Test
@@ -60,12 +60,23 @@ class FollowerProgressTest {
         assertThatThrownBy(() -> follower.sendState().sending(0, 0, 0)).isInstanceOf(BrokenInvariantException.class);
     }
 
+    @Test
+    void theStateIsPrintedInOneLine() {
+        follow(1);
+        follower.acknowledged(new ReplicaEvent.FollowerAcked(ID, 20, 1, 1, 4, 3, false, 0));
+        assertThat(follower).hasToString("follower 2 REPLICATING follow=1 stream=20 IN_SYNC flushed=3 logEnd=4 sent=5");
+
+        follower.sendState().sending(0, 0, 0);
+        follower.setThrottled(true);
+        assertThat(follower.toString()).endsWith("sent=5 paused throttled");
+    }
+
     private void follow(long number) {
         follower.follow(
                 new ReplicaEvent.FollowReceived(
                         ID, 1, 20, ReplicationStreamKind.IN_SYNC, 1, number, 0, 5, List.of(), 0),
                 5,
-                new FollowerProgress.CompactionBounds(0, 0, 0));
+                CompactionBounds.NONE);
     }
 
     private void acknowledge(long offset) {
