@@ -4,6 +4,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubCore;
 import io.lograft.broker.host.scrub.ScrubProgress;
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.SegmentVerificationResult;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFault;
@@ -34,6 +35,16 @@ public final class LogDirectoryScrubber {
     private static final String FILE = "scrub-checkpoint";
     private static final long STORE_MS = 30_000;
 
+    /** The phases follow each other in this order. {@link ScrubCore} has the phases of a pass. */
+    private enum Phase {
+        /** The broker is starting, so a change of the rate has no effect yet. */
+        CREATED,
+        /** The checkpoint is read as soon as the rate is not 0. */
+        STARTED,
+        /** The checkpoint is read, and the core exists. Each step schedules the next, unless the rate is 0. */
+        RUNNING
+    }
+
     private final RepairService.Context broker;
     private final LogDirectoryRegistry.Host host;
     private final Executor thread;
@@ -44,7 +55,7 @@ public final class LogDirectoryScrubber {
 
     private volatile ScrubProgress progress = ScrubProgress.NONE;
     private volatile long enabledSinceMs;
-    private volatile boolean isStarted;
+    private volatile Phase phase = Phase.CREATED;
 
     /** Counts the rates so far. A step that was scheduled under an earlier rate does not run. */
     private int rateNumber;
@@ -71,13 +82,14 @@ public final class LogDirectoryScrubber {
 
     /** Starts the scrub, which runs as long as the repairer does and the rate is not 0. Any thread. */
     void start() {
-        isStarted = true;
+        Check.transition(phase == Phase.CREATED, phase, Phase.STARTED, "the scrub");
+        phase = Phase.STARTED;
         rateChanged();
     }
 
     /** Ends the pause that the former rate has caused. Any thread. */
     void rateChanged() {
-        if (isStarted && isEnabled()) {
+        if (phase != Phase.CREATED && isEnabled()) {
             thread.execute(this::resume);
         }
     }
@@ -89,17 +101,23 @@ public final class LogDirectoryScrubber {
     private void resume() {
         rateNumber++;
         enabledSinceMs = clock.nowMs();
-        if (core == null) {
-            stored = read();
-            storedMs = clock.nowMs();
-            progress = stored;
-            core = new ScrubCore(
-                    () -> host.replicas().replicas().stream().map(ReplicaRuntime::id),
-                    config.get().intervalMs(),
-                    storedMs + config.get().startDelayMs(),
-                    stored);
+        if (phase != Phase.RUNNING) {
+            loadCheckpoint();
         }
         continueAfter(config.get().restMs());
+    }
+
+    private void loadCheckpoint() {
+        Check.transition(phase == Phase.STARTED, phase, Phase.RUNNING, "the scrub");
+        stored = read();
+        storedMs = clock.nowMs();
+        progress = stored;
+        core = new ScrubCore(
+                () -> host.replicas().replicas().stream().map(ReplicaRuntime::id),
+                config.get().intervalMs(),
+                storedMs + config.get().startDelayMs(),
+                stored);
+        phase = Phase.RUNNING;
     }
 
     private void continueAfter(long pauseMs) {
@@ -113,7 +131,9 @@ public final class LogDirectoryScrubber {
         }
     }
 
+    /** Asks the core where to verify, stores the progress so far, verifies, and pauses as long as the rate demands. */
     private void step(int scheduledUnder) {
+        Check.that(phase == Phase.RUNNING, "the scrub takes a step before it has read its checkpoint");
         if (scheduledUnder != rateNumber || !isEnabled()) {
             return;
         }

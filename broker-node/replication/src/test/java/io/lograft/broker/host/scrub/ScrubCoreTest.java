@@ -65,6 +65,23 @@ final class ScrubCoreTest {
         assertThatThrownBy(() -> core.verified(10, 10)).isInstanceOf(BrokenInvariantException.class);
     }
 
+    @Test
+    void aStepWithoutAResultIsRepeated() {
+        next();
+        core.verified(5, 10);
+        assertThat(next()).contains(new ScrubProgress.Point(FIRST, 5));
+        assertThat(next()).contains(new ScrubProgress.Point(FIRST, 5));
+        core.verified(10, 10);
+        assertThat(next()).isEmpty();
+    }
+
+    @Test
+    void aResultBetweenPassesIsRefused() {
+        replicas = List.of();
+        assertThat(next()).isEmpty();
+        assertThatThrownBy(core::skip).hasMessageContaining("RESTING");
+    }
+
     private Optional<ScrubProgress.Point> next() {
         return core.next(nowMs, nowMs);
     }
