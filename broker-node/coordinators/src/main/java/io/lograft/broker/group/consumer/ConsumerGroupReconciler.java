@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Moves the members of a consumer group towards their target assignments (KIP-848), and appends the changes to the
- * group coordinator's log. {@link MemberAssignmentState} lists the states of a member, and
+ * group coordinator's log. {@link MemberAssignmentState} lists the states and epochs of a member, and
  * {@link MemberReconciliationRules} computes each step.
  *
  * <p>A member's assignment changes only when the member can be notified: when its heartbeat arrives, or while the
@@ -295,16 +295,15 @@ final class ConsumerGroupReconciler {
 
     private void reconcile(ConsumerMemberState declared, Optional<ConsumerMemberState> before, Change change) {
         CurrentAssignment next = nextAssignment(declared, change.context);
-        int memberEpoch = declared.memberEpoch();
-        if (MemberReconciliationRules.gainsPartitions(next, declared.holdings())) {
-            Check.that(next.revoking().isEmpty(), "a member gets partitions before it has revoked others");
-            Check.that(!declared.isAway(), "a member that has left temporarily gets partitions");
-            // The new epoch fences commits from an earlier time at which the member owned these partitions.
-            memberEpoch = change.epochAbove(memberEpoch);
-        } else if (next.revoking().isEmpty()
-                && !before.orElse(declared).holdings().revoking().isEmpty()) {
-            memberEpoch = change.groupEpoch;
-        }
+        CurrentAssignment stored = before.orElse(declared).holdings();
+        int memberEpoch = switch (MemberReconciliationRules.epochChange(stored, declared.holdings(), next)) {
+            case KEEP -> declared.memberEpoch();
+            case CATCH_UP -> change.groupEpoch;
+            case RAISE -> {
+                Check.that(!declared.isAway(), "a member that has left temporarily gets partitions");
+                yield change.epochAbove(declared.memberEpoch());
+            }
+        };
         ConsumerMemberState advanced = withEpoch(declared, next, memberEpoch);
         if (before.filter(advanced::equals).isEmpty()) {
             change.put(advanced);

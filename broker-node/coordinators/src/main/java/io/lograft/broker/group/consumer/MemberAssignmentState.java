@@ -9,12 +9,18 @@ import java.util.Set;
  * transitions are:
  *
  * <pre>
- * state                  when                                        then
- * any                    the target loses an assigned partition      UNREVOKED_PARTITIONS
- * STABLE                 the target only gains partitions            UNRELEASED_PARTITIONS
- * UNREVOKED_PARTITIONS   the member confirms all revocations         UNRELEASED_PARTITIONS or STABLE
- * UNRELEASED_PARTITIONS  the member gets the rest of its target      STABLE
+ * state                  when                                    then                    member epoch
+ * any                    the target loses an assigned partition  UNREVOKED_PARTITIONS    stays
+ * STABLE                 the target only gains partitions        UNRELEASED_PARTITIONS   stays
+ * UNREVOKED_PARTITIONS   the member confirms all revocations     UNRELEASED_PARTITIONS   becomes the group epoch
+ *                                                                or STABLE
+ * UNRELEASED_PARTITIONS  the member gets some of its target      UNRELEASED_PARTITIONS   rises to the group epoch
+ * UNRELEASED_PARTITIONS  the member gets the rest of its target  STABLE                  rises to the group epoch
  * </pre>
+ *
+ * <p>A member that gets a partition always gets a higher epoch, so the group epoch is raised if the member has it
+ * already. {@link MemberReconciliationRules#epochChange} has this rule. A member that joins or rejoins gets a higher
+ * epoch too, except that the successor of a static member may continue with the same one.
  */
 enum MemberAssignmentState {
     /** The member owns exactly its target. */

@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
+import io.lograft.broker.invariant.Check;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,9 +15,21 @@ import java.util.function.Predicate;
 /**
  * Computes the next assignment of a consumer group member from its current and target assignments (KIP-848). A
  * partition never has two owners, because it is assigned only after its previous owner has revoked it.
+ *
+ * <p>Each step also decides the member's epoch. {@link MemberAssignmentState} shows both in one table.
  */
 final class MemberReconciliationRules {
     private static final Comparator<HeldPartition> ORDER = Comparator.comparing(HeldPartition::partition);
+
+    /** What a step does to the member's epoch. */
+    enum EpochChange {
+        /** The member keeps its epoch. */
+        KEEP,
+        /** The member takes the group epoch, which may be the one that it has. */
+        CATCH_UP,
+        /** The member takes the group epoch, which is raised first if the member has it already. */
+        RAISE
+    }
 
     private MemberReconciliationRules() {}
 
@@ -70,7 +83,22 @@ final class MemberReconciliationRules {
                         .toList());
     }
 
-    static boolean gainsPartitions(CurrentAssignment next, CurrentAssignment current) {
+    /**
+     * Returns what the step from {@code current} to {@code next} does to the member's epoch.
+     *
+     * @param stored the assignment in the log, which still has the revocations that {@code current} has just confirmed
+     */
+    static EpochChange epochChange(CurrentAssignment stored, CurrentAssignment current, CurrentAssignment next) {
+        if (gainsPartitions(next, current)) {
+            Check.that(next.revoking().isEmpty(), "a member gets partitions before it has revoked others");
+            // The new epoch fences commits from an earlier time at which the member owned these partitions.
+            return EpochChange.RAISE;
+        }
+        boolean endsRevocation = !stored.revoking().isEmpty() && next.revoking().isEmpty();
+        return endsRevocation ? EpochChange.CATCH_UP : EpochChange.KEEP;
+    }
+
+    private static boolean gainsPartitions(CurrentAssignment next, CurrentAssignment current) {
         return !partitions(current.assigned()).containsAll(partitions(next.assigned()));
     }
 
