@@ -208,9 +208,14 @@ class DamagedFilesTest {
             takeDown(true);
             Path logs = brokers.logDirectory(VICTIM).resolve("meta.properties");
             Path metadata = brokers.metadataDirectory(VICTIM).resolve("meta.properties");
+            Path copy = metadata.resolveSibling("meta.properties.copy");
             for (Damage damage : List.of(Damage.EMPTIED, Damage.TRUNCATED, Damage.ZEROED)) {
                 assertRefused(logs, damage);
+                // An intact copy would repair the voter's file.
+                byte[] good = Files.readAllBytes(copy);
+                damage.apply(copy);
                 assertRefused(metadata, damage);
+                Files.write(copy, good);
             }
             assertRefused(logs, Damage.DELETED);
             brokers.restart(List.of(VICTIM));
