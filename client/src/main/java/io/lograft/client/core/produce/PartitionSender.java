@@ -415,10 +415,14 @@ public final class PartitionSender {
         }
     }
 
-    /** Sends full batches behind those in flight. They are not split, so the brokers must support sequence gaps. */
+    /**
+     * Sends full batches behind those in flight. They are not split, so the brokers must support sequence gaps. Halves
+     * from before that was known may still wait, and must leave first.
+     */
     private void pipeline(long nowMs, List<PartitionSenderEffect> effects) {
         while (policy.isPipelining()
                 && supportsGaps
+                && unacknowledged.newest().isInFlight()
                 && unacknowledged.size() < config.inFlightMax()
                 && source.hasClosed()) {
             ProducerBatch next = source.take(false);

@@ -94,6 +94,22 @@ class NamedSenderTest {
     }
 
     @Test
+    void aFullBatchDoesNotOvertakeAWaitingHalfWhenGapsBecomeSupported() {
+        ProducerBatch first = sent(add(7)).get(0);
+        add(8);
+        add(11);
+        ProducerBatch half = sent(acknowledge(first, 0)).get(0);
+        add(12);
+        source.close();
+
+        assertThat(sent(on(PartitionSenderEvent.GapsSupported.INSTANCE))).isEmpty();
+
+        assertThat(sent(acknowledge(half, 1)))
+                .extracting(ProducerBatch::firstSequence)
+                .containsExactly(11L, 12L);
+    }
+
+    @Test
     void theSequenceBeforeIsTheLastOneThatIsWritten() {
         ProducerBatch first = sent(add(3)).get(0);
         add(4);
