@@ -182,7 +182,7 @@ class ClusterRestoreTest {
                         > 200);
         brokers.kill(brokers.ids());
         brokers.ids().forEach(id -> ClusterProcesses.deleteTree(brokers.metadataDirectory(id)));
-        String restore = "metadata restore --execute " + backup + " " + String.join(" ", brokers.sets(1));
+        String restore = "metadata restore --ignore-newer --execute " + backup + " " + String.join(" ", brokers.sets(1));
 
         String elsewhere = " --set remote.storage.url=" + S3Server.URL + "-other";
         assertThat(operator.tries(restore + elsewhere).err())
@@ -191,7 +191,7 @@ class ClusterRestoreTest {
                 .contains("brought up to date from remote storage: 3 partitions", "topic later is newer");
 
         brokers.restart(brokers.ids());
-        operator.sees("metadata resume", "leaders were elected");
+        operator.sees("metadata resume --ignore-newer", "leaders were elected");
         assertThat(read(operator, "later")).hasSize(8);
         assertThat(read(operator, "orders"))
                 .isEqualTo(IntStream.range(0, 400)
