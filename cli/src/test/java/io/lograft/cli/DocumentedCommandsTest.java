@@ -31,8 +31,8 @@ class DocumentedCommandsTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     /** Words in capitals that stand for numbers. */
-    private static final Map<String, String> NUMBERS =
-            Map.of("ID", "4", "P", "0", "OFFSET", "1", "BYTES_PER_SECOND", "1", "SECONDS", "1");
+    private static final Map<String, String> NUMBERS = Map.of(
+            "ID", "4", "P", "0", "OFFSET", "1", "BYTES_PER_SECOND", "1", "SECONDS", "1", "OTHER", "5", "NEW", "5");
 
     @Test
     void blocksOfCommandsInTheDocumentsAreUnderstood() throws IOException {
@@ -48,6 +48,8 @@ class DocumentedCommandsTest {
                         page.toString(),
                         block.group(1)
                                 .replace("\\\n", " ")
+                                // In a sentence of an output, a comma ends the command.
+                                .replace(", ", "; ")
                                 .replaceAll("(?m)^(docker|helm) .*", "")
                                 .replaceAll("[\\[\\]]", ""));
             }

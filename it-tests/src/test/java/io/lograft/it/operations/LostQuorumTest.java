@@ -197,7 +197,7 @@ class LostQuorumTest {
         return page.substring(page.indexOf("## Restore the metadata"), page.indexOf("## Restore a backup"))
                 .lines()
                 .map(String::strip)
-                .filter(line -> line.startsWith("bin/lograft "))
+                .filter(line -> line.startsWith("bin/lograft metadata "))
                 .map(line -> line.substring("bin/lograft ".length()))
                 .toList();
     }
