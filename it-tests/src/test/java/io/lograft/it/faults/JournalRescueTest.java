@@ -8,6 +8,8 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.RecoveryPage;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,10 +59,12 @@ class JournalRescueTest {
 
         assertThat(lograft("log", "dump", "--verify", partition.toString()).status())
                 .isNotZero();
-        assertThat(lograft("log", "repair", logs.toString()).orFail()).contains("orders-0 ends at offset 2", "-kept");
+        RecoveryPage page = new RecoveryPage("damage.md", new Operator(brokers));
+        page.replace("/var/lib/lograft/log", logs.toString());
+        page.type("log repair");
         lograft("log", "dump", "--verify", partition.toString()).orFail();
         brokers.restart(BROKER);
-        lograft("topic", "elect-leader", TOPIC, "--partition", "0", "--unclean").orFail();
+        page.type("elect-leader");
 
         assertThat(lograft("consume", TOPIC, "--from-beginning", "--until-end").orFail())
                 .isEqualTo("a\nb\n");

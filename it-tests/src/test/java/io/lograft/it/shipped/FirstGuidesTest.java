@@ -3,6 +3,7 @@ package io.lograft.it.shipped;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.InstalledPackages;
 import io.lograft.it.fixtures.MissingProgram;
+import io.lograft.it.fixtures.PrintedBlock;
 import io.lograft.it.fixtures.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.PrintedBlock;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;

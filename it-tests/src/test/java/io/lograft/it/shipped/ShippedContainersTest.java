@@ -3,6 +3,7 @@ package io.lograft.it.shipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.PrintedBlock;
 import io.lograft.it.fixtures.Shell;
 import java.nio.file.Path;
 import java.util.List;

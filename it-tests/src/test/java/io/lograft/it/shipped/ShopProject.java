@@ -2,6 +2,7 @@ package io.lograft.it.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.it.fixtures.PrintedBlock;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;

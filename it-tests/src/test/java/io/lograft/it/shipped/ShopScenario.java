@@ -4,6 +4,7 @@ import static io.lograft.it.shipped.ShopProject.README;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
+import io.lograft.it.fixtures.PrintedBlock;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;

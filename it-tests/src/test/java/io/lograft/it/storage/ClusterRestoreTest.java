@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A secure cluster loses a topic, and then all its disks, and comes back from its bucket as docs/operations/backup.md says. */
+/** A secure cluster loses a topic, and then all its disks, and comes back from its bucket. */
 @Tag("storage")
 class ClusterRestoreTest {
     private static final String UPLOADS = " -c remote.storage.enable=true -c remote.upload.interval.ms=1000";
