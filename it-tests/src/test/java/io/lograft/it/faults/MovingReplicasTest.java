@@ -70,7 +70,8 @@ class MovingReplicasTest {
         long seed = TestSeeds.one();
         System.out.println("seed " + seed);
         random = new Random(seed);
-        brokers.start(directory);
+        // A broker keeps the logs that have moved away while it was down, by default for a day.
+        brokers.start(directory, "log.unclaimed.retention.ms=1000");
         ReplicaFiles files;
         Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
@@ -99,7 +100,7 @@ class MovingReplicasTest {
                 () -> brokers.ids().stream()
                         .flatMap(id ->
                                 Stream.of(brokers.logDirectory(id).toFile().list()))
-                        .noneMatch(name -> name.endsWith("-removed")));
+                        .noneMatch(name -> name.endsWith("-removed") || name.endsWith("-unclaimed")));
         brokers.stop(brokers.ids());
         files.assertSameEverywhere(brokers);
         assertNothingElse(replicas);
