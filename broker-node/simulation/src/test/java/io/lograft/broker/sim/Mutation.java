@@ -19,7 +19,7 @@ public enum Mutation {
     /** What fsync is called for stays in the page cache. */
     FSYNC_SKIPPED(Invariant.P3, 150),
     /** New names of files are not made durable. */
-    DIRECTORY_SYNC_SKIPPED(Invariant.R6, 10),
+    DIRECTORY_SYNC_SKIPPED(Invariant.P3, 10),
     /** After a power cut a broker takes its logs for cleanly closed. */
     RECOVERY_SKIPPED(Invariant.P3, 20),
     /** A follower keeps what it was told to truncate, and takes that for the leader's batches. */
