@@ -104,8 +104,8 @@ final class VoterCommands {
                 out.println("broker " + id + " is " + state);
                 out.println(
                         count % 2 == 0
-                                ? "there are " + count + " voters now, which survive no more failures than "
-                                        + (count - 1) + "; add or remove another one"
+                                ? "there are " + count + " voters now, which is no safer than " + (count - 1)
+                                        + "; add or remove another one"
                                 : "set on all brokers, for their next start: metadata.voters="
                                         + String.join(",", change.voters()));
             });
