@@ -182,7 +182,8 @@ class ClusterRestoreTest {
                         > 200);
         brokers.kill(brokers.ids());
         brokers.ids().forEach(id -> ClusterProcesses.deleteTree(brokers.metadataDirectory(id)));
-        String restore = "metadata restore --ignore-newer --execute " + backup + " " + String.join(" ", brokers.sets(1));
+        String restore =
+                "metadata restore --ignore-newer --execute " + backup + " " + String.join(" ", brokers.sets(1));
 
         String elsewhere = " --set remote.storage.url=" + S3Server.URL + "-other";
         assertThat(operator.tries(restore + elsewhere).err())
