@@ -189,8 +189,8 @@ export class Worker {
       if (error instanceof Retry) {
         return { action: "WORK_ACTION_RETRY", reason: reasonOf(error.message), pauseMs: this.#pauseMs(error.afterMs) };
       }
-      this.#connection.warn(`the handler failed on ${record.topic}-${record.partition}@${record.offset}: ${String(error)}`);
-      return { action: "WORK_ACTION_RETRY", reason: reasonOf(String(error)) };
+      this.#connection.warn(`the handler failed on ${record.topic}-${record.partition}@${record.offset}: ${textOf(error)}`);
+      return { action: "WORK_ACTION_RETRY", reason: reasonOf(error) };
     }
   }
 
@@ -206,6 +206,15 @@ export class Worker {
 }
 
 /** A message takes only valid Unicode, and the cut may split a character. */
-function reasonOf(text: string): string {
-  return Buffer.from(text.slice(0, REASON_LENGTH)).toString();
+function reasonOf(thrown: unknown): string {
+  return Buffer.from(textOf(thrown).slice(0, REASON_LENGTH)).toString();
+}
+
+/** A handler may throw anything, also a value that cannot be turned into a string. */
+function textOf(thrown: unknown): string {
+  try {
+    return String(thrown);
+  } catch {
+    return inspect(thrown, { customInspect: false });
+  }
 }

@@ -42,6 +42,16 @@ test("a pause that is no number is the queue's own, with a warning", async () =>
   }
 });
 
+test("whatever a handler throws is retried, also a value without a text", async () => {
+  const withoutText = { toString: () => assert.fail("no text") };
+  const numbered = Object.assign(new Retry("busy"), { message: 7 });
+  for (const thrown of [Object.create(null), withoutText, numbered, Symbol("down"), undefined]) {
+    const { settled, ended } = work(() => Promise.reject(thrown));
+    await ended;
+    assert.deepEqual(settled.map(({ action }) => action), ["WORK_ACTION_RETRY"]);
+  }
+});
+
 test("a worker may do without renewals", async () => {
   const { requests, ended } = work(() => {}, { renew: false });
   await ended;

@@ -74,14 +74,14 @@ class Handling:
         except UnusableHandler:
             raise
         except Reject as rejection:
-            return log.WorkRequest.Settle(action="WORK_ACTION_REJECT", reason=_reason(str(rejection)))
+            return log.WorkRequest.Settle(action="WORK_ACTION_REJECT", reason=_reason(rejection, str))
         except Retry as retry:
             pause_ms = _pause_ms(retry.after)
-            return log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason=_reason(str(retry)), pause_ms=pause_ms)
+            return log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason=_reason(retry, str), pause_ms=pause_ms)
         except (Exception, asyncio.CancelledError) as error:
             at = delivery.record
             LOG.warning("the handler failed on %s-%d@%d", at.topic, at.partition, at.offset, exc_info=True)
-            return log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason=_reason(repr(error)))
+            return log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason=_reason(error, repr))
         return log.WorkRequest.Settle(action="WORK_ACTION_ACK")
 
     def close(self) -> None:
@@ -130,6 +130,10 @@ def _pause_ms(after: object) -> int | None:
     return None
 
 
-def _reason(text: str) -> str:
-    """A message takes only valid Unicode."""
+def _reason(error: BaseException, print_error: Callable[[object], str]) -> str:
+    """A message takes only valid Unicode. An error that cannot be printed is given by the name of its class."""
+    try:
+        text = print_error(error)
+    except Exception:
+        text = type(error).__name__
     return text[:_REASON_LENGTH].encode(errors="replace").decode()

@@ -58,6 +58,17 @@ class WorkerTest(unittest.TestCase):
         for handler in (fails, is_cancelled, lambda delivery: fails(delivery), lambda _: failed):
             self.assertEqual(self.work(handler), ["RETRY"])
 
+    def test_an_error_without_a_text_is_retried(self):
+        class Unprintable(Exception):
+            def __repr__(self):
+                raise AttributeError("a field is missing")
+
+        def fails(_):
+            raise Unprintable()
+
+        self.assertEqual(self.work(fails), ["RETRY"])
+        self.assertEqual(self.settled[0].reason, "Unprintable")
+
     def test_a_generator_is_refused_and_costs_no_attempt(self):
         def plain(_):
             yield
