@@ -222,7 +222,12 @@ record ClusterSnapshotReader(Admin admin) {
                                 queue.topics(),
                                 queue.settings(),
                                 queue.workers().size(),
-                                isMissing(queue.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "")))));
+                                Stream.concat(
+                                                queue.topics().stream(),
+                                                Stream.of(
+                                                        queue.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "")))
+                                        .filter(this::isMissing)
+                                        .collect(Collectors.toSet()))));
         return queues;
     }
 

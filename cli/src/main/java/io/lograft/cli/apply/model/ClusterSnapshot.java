@@ -54,12 +54,20 @@ public record ClusterSnapshot(
      * A queue.
      *
      * @param settings also those that it inherits, because brokers do not tell them apart
-     * @param lacksDeadLetterTopic whether the topic that it names for them is known to be missing
+     * @param missingTopics those of its topics, and its dead-letter topic, that are known to be deleted
      */
     public record Queue(
             String name,
             List<String> topics,
             Map<String, String> settings,
             int workerCount,
-            boolean lacksDeadLetterTopic) {}
+            Set<String> missingTopics) {
+
+        /** Returns the topics that it reads, without the deleted ones. */
+        public List<String> existingTopics() {
+            return topics.stream()
+                    .filter(topic -> !missingTopics.contains(topic))
+                    .toList();
+        }
+    }
 }

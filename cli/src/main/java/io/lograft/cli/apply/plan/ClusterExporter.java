@@ -72,15 +72,21 @@ public final class ClusterExporter {
     }
 
     private List<ExportDocument.Queue> queues() {
-        return cluster.queues().values().stream()
-                .map(queue -> new ExportDocument.Queue(
-                        queue.name(),
-                        queue.topics().stream()
-                                .filter(topic -> !ReplacedNames.isReplaced(topic))
-                                .sorted()
-                                .toList(),
-                        readable(DeclaredSettings.QUEUE, NewQueueDefaults.deviations(queue, cluster.settings()))))
-                .toList();
+        List<ExportDocument.Queue> queues = new ArrayList<>();
+        for (ClusterSnapshot.Queue queue : cluster.queues().values()) {
+            queue.topics().stream()
+                    .filter(queue.missingTopics()::contains)
+                    .forEach(topic ->
+                            omissions.add("topic " + topic + " of queue " + queue.name() + ", because it is deleted"));
+            queues.add(new ExportDocument.Queue(
+                    queue.name(),
+                    queue.existingTopics().stream()
+                            .filter(topic -> !ReplacedNames.isReplaced(topic))
+                            .sorted()
+                            .toList(),
+                    readable(DeclaredSettings.QUEUE, NewQueueDefaults.deviations(queue, cluster.settings()))));
+        }
+        return queues;
     }
 
     private static Optional<Map<String, String>> readable(DeclaredSettings kind, Map<String, String> plain) {

@@ -78,20 +78,24 @@ record QueueChangePlanner(
         List<String> added = queue.topics().stream()
                 .filter(topic -> !present.topics().contains(topic))
                 .toList();
-        present.topics().stream()
+        present.existingTopics().stream()
                 .filter(topic -> !queue.topics().contains(topic))
                 .forEach(topic -> plan.keep(
                         "topic " + topic + " of queue " + queue.name(), "a queue cannot stop reading a topic"));
         String deadLetters = config.set()
                 .getOrDefault(
                         QueueKeys.DEAD_LETTER_TOPIC, present.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, ""));
-        boolean recreatesDeadLetterTopic = present.lacksDeadLetterTopic()
+        boolean recreatesDeadLetterTopic = present.missingTopics().contains(deadLetters)
                 && !config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC)
                 && topics.declared(deadLetters).isEmpty();
         if (config.isEmpty() && added.isEmpty() && !recreatesDeadLetterTopic) {
             return;
         }
-        check(queue, Stream.concat(present.topics().stream(), added.stream()).toList(), config, deadLetters);
+        check(
+                queue,
+                Stream.concat(present.existingTopics().stream(), added.stream()).toList(),
+                config,
+                deadLetters);
         if (recreatesDeadLetterTopic) {
             // A broker creates the topic when a queue is given it.
             add(

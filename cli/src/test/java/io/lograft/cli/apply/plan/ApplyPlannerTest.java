@@ -190,6 +190,22 @@ class ApplyPlannerTest {
     }
 
     @Test
+    void aDeletedTopicOfAQueueIsNeitherExportedNorRequired() {
+        ModelCluster cluster = ModelCluster.of("{topics: [{name: a}, {name: b}], queues: [{name: q, topics: [a, b]}]}");
+        cluster.topics.remove("b");
+
+        assertThat(ModelCluster.of(cluster.export()).queues.get("q").topics()).containsExactly("a");
+        assertThat(ClusterExporter.export(cluster.snapshot(), Set.of(DeclarationSection.QUEUES))
+                        .omissions())
+                .containsExactly("topic b of queue q, because it is deleted");
+        String changed = "queues: [{name: q, topics: [a], config: {share.delivery.count.limit: 7}}]";
+        assertThat(cluster.plan(changed, PruneMode.NOTHING).steps()).hasSize(1);
+
+        cluster.topics.remove("a");
+        assertThat(ModelCluster.of(cluster.export()).queues.get("q").topics()).isEmpty();
+    }
+
+    @Test
     void aQueueThatEndsTheCompactionOfItsDeadLetterTopicNamesTheLoss() {
         ModelCluster cluster = ModelCluster.of("""
                 topics:

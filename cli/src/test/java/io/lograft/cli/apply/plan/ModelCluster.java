@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** A cluster in memory that takes the steps of plans. It fails a step whose preconditions do not hold. */
@@ -93,18 +94,19 @@ final class ModelCluster {
                 metadataVersion,
                 new ClusterSnapshot.Settings(Map.copyOf(settings), brokers, Set.of()),
                 resolved,
-                withDeadLetterTopics(),
+                withMissingTopics(),
                 showsAllQueues,
                 registry,
                 List.copyOf(access.values()));
     }
 
-    private SortedMap<String, ClusterSnapshot.Queue> withDeadLetterTopics() {
+    private SortedMap<String, ClusterSnapshot.Queue> withMissingTopics() {
         SortedMap<String, ClusterSnapshot.Queue> shown = new TreeMap<>(queues);
         shown.replaceAll((name, queue) -> {
-            String topic = queue.settings().get(QueueKeys.DEAD_LETTER_TOPIC);
-            return new ClusterSnapshot.Queue(
-                    name, queue.topics(), queue.settings(), 0, !topic.isEmpty() && !topics.containsKey(topic));
+            Set<String> missing = new TreeSet<>(queue.topics());
+            missing.add(queue.settings().get(QueueKeys.DEAD_LETTER_TOPIC));
+            missing.removeIf(topic -> topic.isEmpty() || topics.containsKey(topic));
+            return new ClusterSnapshot.Queue(name, queue.topics(), queue.settings(), 0, missing);
         });
         return shown;
     }
@@ -236,7 +238,7 @@ final class ModelCluster {
 
     private void put(String queue, List<String> sources, Map<String, String> all) {
         assertThat(topics.keySet()).containsAll(sources);
-        queues.put(queue, new ClusterSnapshot.Queue(queue, sources, all, 0, false));
+        queues.put(queue, new ClusterSnapshot.Queue(queue, sources, all, 0, Set.of()));
     }
 
     /** Like a broker, this creates a missing dead-letter topic, and overrides a setting of the queue's own one. */
