@@ -47,7 +47,13 @@ public record DeletionHold(Reason reason, long fromOffset, long untilMs) {
         REPLICAS(
                 "another replica has not compacted that far",
                 "when it has, or has been silent for delete.retention.ms",
-                Deletion.TOMBSTONES);
+                Deletion.TOMBSTONES),
+        /** While a deleted topic uploads its last records. */
+        DELETED_TOPIC(
+                "its topic is deleted, and can be restored",
+                "with \"lograft topic restore\"",
+                Deletion.BY_AGE,
+                Deletion.BY_SIZE);
 
         private final String purpose;
         private final String end;
@@ -69,7 +75,7 @@ public record DeletionHold(Reason reason, long fromOffset, long untilMs) {
     /** Returns what is kept, why, and how long, as the rest of a sentence about the partition. */
     public String describe() {
         String kept = switch (reason) {
-            case PAUSE -> "all records";
+            case PAUSE, DELETED_TOPIC -> "all records";
             case TIER, REPLICAS -> "expired tombstones";
             case RESTORE_POINT -> "deleted records from offset " + fromOffset;
             case UNREAD, MIRROR, QUEUE, UPLOAD -> "the records from offset " + fromOffset;

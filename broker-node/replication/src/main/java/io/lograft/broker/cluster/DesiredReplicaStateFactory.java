@@ -77,10 +77,9 @@ final class DesiredReplicaStateFactory {
                 ? RestoreHoldConfig.of(settings, topic.growth().resumedMs())
                 : RestoreHoldConfig.NONE;
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
-        if (topic.isSealed()
-                || link.flatMap(found -> image.mirrors().named(found.mirror()))
-                        .filter(mirror -> !mirror.keepsRecords())
-                        .isPresent()) {
+        if (link.flatMap(found -> image.mirrors().named(found.mirror()))
+                .filter(mirror -> !mirror.keepsRecords())
+                .isPresent()) {
             // Retention begins when the topic becomes writable. Until then a mirror's start follows the source's.
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
@@ -96,6 +95,9 @@ final class DesiredReplicaStateFactory {
         // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
         if (!topic.internal()) {
             log = log.withCleanup(log.cleanup().heldBy(image.deletionGate()));
+        }
+        if (topic.isSealed()) {
+            log = log.withCleanup(log.cleanup().heldBy(DeletionHold.Reason.DELETED_TOPIC));
         }
         RemoteLogRecord uploaded = image.remote().log(new PartitionId(topic.id(), partition.partition()));
         if (log.cleanup().compacts() && uploaded.extent().isTier()) {

@@ -21,7 +21,9 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Deletion;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.util.Arrays;
@@ -55,13 +57,41 @@ class DesiredReplicaStateFactoryTest {
     }
 
     private static Duration producerExpiry(ClusterImage image) {
-        TopicImage topic = image.topic("orders").orElseThrow();
+        return logOf(image, image.topic("orders").orElseThrow()).producerExpiry();
+    }
+
+    private static LogConfig logOf(ClusterImage image, TopicImage topic) {
         ReplicaDefaults defaults =
                 new ReplicaDefaults(1, BROKER, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS);
         return DesiredReplicaStateFactory.spec(
                         image, topic, topic.partitions().getFirst(), FuzzedMetadata.SELF, defaults)
-                .log()
-                .producerExpiry();
+                .log();
+    }
+
+    /** Its last manifest saves the retention, and a cluster's restore gives that to the topic. */
+    @Test
+    void aDeletedTopicKeepsItsRecordsWithoutChangingItsRetention() {
+        FuzzedMetadata cluster = new FuzzedMetadata();
+        cluster.topic(new TopicId(1, 1), "orders", 1);
+        TopicImage live = cluster.image().topic("orders").orElseThrow();
+        TopicImage sealed = new TopicImage(
+                live.id(),
+                SealedNames.of(live.name(), live.id()),
+                live.minInsyncReplicas(),
+                live.flushMode(),
+                live.configs(),
+                live.internal(),
+                live.growth(),
+                live.restoredEpoch(),
+                live.restoredMs(),
+                live.partitions());
+
+        CleanupConfig cleanup = logOf(cluster.image(), sealed).cleanup();
+
+        assertThat(cleanup.retention()).isEqualTo(BROKER.cleanup().retention());
+        assertThat(Deletion.values())
+                .filteredOn(deletion -> !cleanup.allows(deletion))
+                .containsExactly(Deletion.BY_AGE, Deletion.BY_SIZE);
     }
 
     @Test

@@ -21,7 +21,8 @@ final class DeletionHoldsTest {
         "UPLOAD, BY_AGE BY_SIZE",
         "RESTORE_POINT, OBJECTS",
         "TIER, TOMBSTONES",
-        "REPLICAS, TOMBSTONES"
+        "REPLICAS, TOMBSTONES",
+        "DELETED_TOPIC, BY_AGE BY_SIZE"
     })
     void aHoldDelaysOnlyItsOwnDeletions(DeletionHold.Reason reason, String delayed) {
         DeletionGate gate = DeletionGate.OPEN.with(reason, 9, 0).with(reason, 7, 0);
