@@ -91,11 +91,10 @@ record QueueChangePlanner(
         if (config.isEmpty() && added.isEmpty() && !recreatesDeadLetterTopic) {
             return;
         }
-        check(
-                queue,
-                Stream.concat(present.existingTopics().stream(), added.stream()).toList(),
-                config,
-                deadLetters);
+        Stream<String> remaining = present.topics().stream()
+                .filter(topic -> !present.missingTopics().contains(topic)
+                        || topics.declared(topic).isPresent());
+        check(queue, Stream.concat(remaining, added.stream()).toList(), config, deadLetters);
         if (recreatesDeadLetterTopic) {
             // A broker creates the topic when a queue is given it.
             add(

@@ -200,6 +200,12 @@ class ApplyPlannerTest {
                 .containsExactly("topic b of queue q, because it is deleted");
         String changed = "queues: [{name: q, topics: [a], config: {share.delivery.count.limit: 7}}]";
         assertThat(cluster.plan(changed, PruneMode.NOTHING).steps()).hasSize(1);
+        String recreated = """
+                topics: [{name: b, config: {retention.ms: 1h}}]
+                queues: [{name: q, topics: [a, b], config: {share.retry.backoff.ms: 2h}}]
+                """;
+        assertThatThrownBy(() -> cluster.plan(recreated, PruneMode.NOTHING))
+                .hasMessageContaining("longer than the retention.ms of topic b");
 
         cluster.topics.remove("a");
         assertThat(ModelCluster.of(cluster.export()).queues.get("q").topics()).isEmpty();
