@@ -119,7 +119,7 @@ final class EpochMarkFiles {
         }
     }
 
-    /** Deletes the marks of the epochs that end below a recovery point, which no crash can lower any more. */
+    /** Deletes the marks of the epochs that end below a recovery point, and so are in {@code leader-epoch-checkpoint}. */
     void deleteBelow(long recoveryPoint) throws IOException {
         while (marks.size() > 1 && marks.get(1).startOffset() < recoveryPoint) {
             files.store().delete(path(marks.getFirst()));

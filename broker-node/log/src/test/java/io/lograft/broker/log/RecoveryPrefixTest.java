@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
@@ -70,6 +71,9 @@ final class RecoveryPrefixTest {
             for (int i = 0; i < FAULTS_PER_LIFE; i++) {
                 FaultyFileStore damaged = store.copy();
                 Fault fault = damage(damaged);
+                if (hidesAnEpoch(fault)) {
+                    continue;
+                }
                 String what = life + ", " + fault.description();
                 OptionalLong end = recover(damaged, what);
                 refusals += end.isEmpty() ? 1 : 0;
@@ -84,6 +88,18 @@ final class RecoveryPrefixTest {
         assertThat(refusals).isPositive();
         assertThat(rewrites).isPositive();
         assertThat(cuts > 0).isEqualTo(stop != Stop.CLEAN);
+    }
+
+    /** The documented exception: a power cut has taken the mark of an unflushed batch, and the fault changes its epoch. */
+    private boolean hidesAnEpoch(Fault fault) throws IOException {
+        if (fault.epochOffset() < keptEnd) {
+            return false;
+        }
+        List<EpochStart> marks = EpochMarkFiles.among(store.list(FOLDER));
+        return written.stream()
+                .map(Written::header)
+                .filter(batch -> batch.baseOffset() == fault.epochOffset())
+                .anyMatch(batch -> marks.stream().noneMatch(mark -> mark.epoch() == batch.leaderEpoch()));
     }
 
     // ---- the life

@@ -63,6 +63,8 @@ final class EpochPlanner {
     private final long start;
     /** The file decides the batches below this offset. */
     private final long decidedEnd;
+    /** The epoch marks, with those that were deleted and that the file replaces. */
+    private final List<EpochStart> marks;
     /** From each of these offsets on, the marks and the journal tell at least this epoch. */
     private final NavigableMap<Long, Integer> told = new TreeMap<>();
 
@@ -83,8 +85,23 @@ final class EpochPlanner {
         this.decidedEnd = decides ? recoveryPoint : start;
         this.file = written.startingAt(start, Long.MAX_VALUE);
         this.history = file.truncatedTo(decidedEnd);
-        Stream.concat(survey.files().epochMarks().stream(), survey.journal().epochs().stream())
+        this.marks = withDeletedMarks(survey.files().epochMarks(), file);
+        Stream.concat(marks.stream(), survey.journal().epochs().stream())
                 .forEach(mark -> told.merge(mark.startOffset(), mark.epoch(), Math::max));
+    }
+
+    /**
+     * Marks are deleted below the recovery point, but that falls back to a segment's start until its roll is flushed. A
+     * file that has the epoch of the oldest mark has all earlier epochs too.
+     */
+    private static List<EpochStart> withDeletedMarks(List<EpochStart> found, EpochHistory file) {
+        if (found.isEmpty()
+                || file.epochAt(found.getFirst().startOffset())
+                        < found.getFirst().epoch()) {
+            return found;
+        }
+        return Stream.concat(file.truncatedTo(found.getFirst().startOffset()).starts().stream(), found.stream())
+                .toList();
     }
 
     /** Returns false if the history in the file cannot tell the epochs below the recovery point. */
@@ -191,7 +208,6 @@ final class EpochPlanner {
         EpochRun run = part.run();
         int stated = run.epoch();
         long offset = run.nextOffset() - 1;
-        List<EpochStart> marks = survey.files().epochMarks();
         // An outdated file may also be a sign of a deleted mark. A missing or damaged one is not.
         boolean isMarked = (offset >= recoveryPoint || survey.files().history().isEmpty())
                 && !marks.isEmpty()
