@@ -75,6 +75,7 @@ final class GrayRun {
     private final Set<BrokerId> excluded = new HashSet<>();
     private int exclusions;
     private boolean isOver;
+    private boolean hasLookedWell;
 
     GrayRun(Ailment ailment, long seed, UnaryOperator<MetadataCommand> mistake) {
         this.ailment = ailment;
@@ -172,7 +173,12 @@ final class GrayRun {
                 exclusions++;
             }
         }
-        if (exclusions > ailment.exclusionsMax) {
+        // A writing broker that has had nothing to flush since cannot notice its hung disk, so leaderships may move to
+        // it.
+        if (ailment == Ailment.ALL_DISKS_HUNG && exclusions > 0 && !isOver) {
+            hasLookedWell |= cluster.machines().stream().anyMatch(SimMachine::looksWell);
+        }
+        if (exclusions > ailment.exclusionsMax && !hasLookedWell) {
             throw Invariant.FEW_MOVES.broken(exclusions + " exclusions" + situation());
         }
     }

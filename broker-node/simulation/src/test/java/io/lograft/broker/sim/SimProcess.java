@@ -188,6 +188,9 @@ public final class SimProcess implements SimThreads.Processor {
 
     @Override
     public boolean isHeld(String thread) {
+        if (thread.equals("flush")) {
+            machine.fsyncIsDue();
+        }
         return isPaused()
                 || (machine.areSocketsUnread() && thread.startsWith("partition"))
                 || (machine.isDiskStuck()
