@@ -1,11 +1,8 @@
 # What the gate and the whole suite need beside JDK and Maven; sourced by bin/test in the project's root.
-# shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants
+# shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants and wants_all_of
 
 # The JUnit tags of the tests with large outside programs. The gate neither installs nor runs them.
 readonly outside_programs=seaweedfs,azurite,pyiceberg,spark,postgresql,serializers,opentelemetry,keycloak
-
-# wants_all_of PART: true if the part runs with its outside programs.
-wants_all_of() { [[ $size == all ]] && wants "$1"; }
 
 # Installs what the wanted parts need, as far as this machine allows.
 prepare_machine() {

@@ -136,6 +136,13 @@ class TestRunnerTest {
     }
 
     @Test
+    void eachPartThatUsesTheShadedSdkBuildsIt() throws Exception {
+        assertThat(callsOf("clients")).singleElement().asString().doesNotContain("!client/shaded");
+        assertThat(callsOf("packaging")).singleElement().asString().doesNotContain("!client/shaded");
+        assertThat(callsOf("--gate", "packaging")).singleElement().asString().contains("!client/shaded");
+    }
+
+    @Test
     void everyTurnRunsTheGate() throws Exception {
         List<String> gate = callsOf("--gate");
 
