@@ -143,6 +143,13 @@ class TestRunnerTest {
     }
 
     @Test
+    void aPartWithOnlyProcessesBuildsOneModuleAtATime() throws Exception {
+        assertThat(callsOf("clients")).singleElement().asString().contains("-T 1 ");
+        assertThat(callsOf("--gate")).singleElement().asString().contains("-T 2 ");
+        assertThat(callsOf("--quick")).singleElement().asString().contains("-T 2 ");
+    }
+
+    @Test
     void everyTurnRunsTheGate() throws Exception {
         List<String> gate = callsOf("--gate");
 
