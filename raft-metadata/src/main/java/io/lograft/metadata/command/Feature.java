@@ -108,7 +108,9 @@ public enum Feature {
     UNCONFIRMED_METADATA(9, "groups that wait after the quorum has gone back to older metadata"),
     CONCURRENT_UPLOADS(9, "uploading several objects of a partition at once"),
     /** Includes the groups that are stored with a member's pattern, and with the choice of a dead-letter topic. */
-    TOKEN_GROUPS(9, "a token's groups as members of roles");
+    TOKEN_GROUPS(9, "a token's groups as members of roles"),
+
+    INVENTORY_CHANGES(10, "an inventory that grows by its changes");
 
     private final int version;
     private final String description;

@@ -20,7 +20,7 @@ final class FeatureTest {
             | 0.1.0 | 1 | everything that a cluster needs to run |
             """;
     private static final Map<Integer, String> RELEASES =
-            Map.of(4, "0.2.0", 5, "0.3.0", 6, "0.4.0", 7, "0.5.0", 8, "0.6.0", 9, "0.7.0");
+            Map.of(4, "0.2.0", 5, "0.3.0", 6, "0.4.0", 7, "0.5.0", 8, "0.6.0", 9, "0.7.0", 10, "0.8.0");
 
     @Test
     void theManualListsEachFeatureUnderItsVersion() throws IOException {
