@@ -10,33 +10,33 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Up to metadata version 8, commands must change partitions exactly as they did in 0.6.0. */
+/** At a released metadata version, commands must change partitions exactly as they did in its release. */
 class LegacyElectionTest {
-    private static final int LAST_LEGACY_VERSION = 8;
     private static final int RUNS = 60;
     private static final int STEPS = 1_500;
-    /** What {@link #checksum} returns with the classes of 0.6.0. */
-    private static final long RELEASED_CHECKSUM = 2_521_305_771L;
 
-    @Test
+    /** The checksums are what {@link #checksum} returns with the classes of 0.6.0 and of 0.7.0. */
+    @ParameterizedTest
+    @CsvSource({"8, 2521305771", "9, 1649618150"})
     @Tag("slow")
-    void randomCommandsLeadToTheReleasedPartitionRecords() {
-        assertThat(checksum()).isEqualTo(RELEASED_CHECKSUM);
+    void randomCommandsLeadToTheReleasedPartitionRecords(int metadataVersion, long released) {
+        assertThat(checksum(metadataVersion)).isEqualTo(released);
     }
 
-    static long checksum() {
+    static long checksum(int metadataVersion) {
         CRC32 checksum = new CRC32();
         for (int run = 0; run < RUNS; run++) {
             Random random = new Random(run);
             MetadataWorld world = MetadataWorld.withBrokers(3);
-            world.submit(new MetadataCommand.RaiseMetadataVersion(run % 3 == 0 ? 1 : LAST_LEGACY_VERSION));
+            world.submit(new MetadataCommand.RaiseMetadataVersion(run % 3 == 0 ? 1 : metadataVersion));
             ClusterImage image = world.image();
             for (int step = 0; step < STEPS; step++) {
                 MetadataCommand command = step % 50 == 49
                         ? RandomCommands.judge(random, image)
-                        : RandomCommands.command(random, image, LAST_LEGACY_VERSION);
+                        : RandomCommands.command(random, image, metadataVersion);
                 List<MetadataRecord> records = MetadataCommandDispatcher.decide(image, image.index() + 1, command)
                         .records();
                 records.stream()

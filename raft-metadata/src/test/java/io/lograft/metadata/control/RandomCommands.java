@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /**
  * Draws metadata commands, good and bad, for an image. {@link LegacyElectionTest} relies on the draws for the versions up
- * to 8, so a new kind of command must be drawn only at the version that has it.
+ * to 9, so a new kind of command must be drawn only at the version that has it.
  */
 final class RandomCommands {
     private static final int BROKERS = 5;
