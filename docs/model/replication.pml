@@ -98,7 +98,7 @@ byte fenced = 0;
 byte joiners = 0;
 byte doubtful = 0;          /* the members with a report; a winner is in the ISR too, until it is confirmed */
 byte tails = 0;             /* the doubtful replicas that may have lost an unflushed tail */
-byte reported[BROKERS] = 0; /* the rank of a doubtful replica's log [LostMember] */
+byte reported[BROKERS] = 0; /* the rank of a doubtful replica's log [ReplicaReport] */
 #ifdef QUORUM
 bit isQuorum = 1;           /* the commit mode is QUORUM, and otherwise COMMIT */
 #else

@@ -7,9 +7,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.HealingState;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredRecord;
@@ -245,12 +245,12 @@ public final class MetadataRecordCodec {
                     .setBrokerId(replica.broker().value())
                     .setDirectory(MetadataFieldCodec.bytes(replica.directory()));
         }
-        for (LostMember lost : partition.lostMembers()) {
+        for (ReplicaReport report : partition.reports()) {
             stored.addLostMembersBuilder()
-                    .setBrokerId(lost.broker().value())
-                    .setCause(MetadataFieldCodec.cause(lost.cause()))
-                    .setLastRecordEpoch(lost.lastRecordEpoch())
-                    .setLogEndOffset(lost.logEndOffset());
+                    .setBrokerId(report.broker().value())
+                    .setCause(MetadataFieldCodec.cause(report.cause()))
+                    .setLastRecordEpoch(report.lastRecordEpoch())
+                    .setLogEndOffset(report.logEndOffset());
         }
         partition
                 .reassignment()
@@ -267,7 +267,7 @@ public final class MetadataRecordCodec {
                 MetadataFieldCodec.brokerIds(stored.getIsrList()),
                 MetadataFieldCodec.brokerIds(stored.getEligibleList()),
                 stored.getLostMembersList().stream()
-                        .map(MetadataRecordCodec::lostMember)
+                        .map(MetadataRecordCodec::replicaReport)
                         .toList(),
                 stored.getLeader(),
                 stored.getLeaderEpoch(),
@@ -286,8 +286,8 @@ public final class MetadataRecordCodec {
                 new BrokerId(stored.getBrokerId()), MetadataFieldCodec.directoryId(stored.getDirectory()));
     }
 
-    private static LostMember lostMember(StoredRecord.LostMember stored) {
-        return new LostMember(
+    private static ReplicaReport replicaReport(StoredRecord.LostMember stored) {
+        return new ReplicaReport(
                 new BrokerId(stored.getBrokerId()),
                 MetadataFieldCodec.cause(stored.getCause()),
                 stored.getLastRecordEpoch(),

@@ -12,8 +12,8 @@ import io.lograft.model.PartitionId;
  */
 public record LostReplica(PartitionId partition, Cause cause, int lastRecordEpoch, long logEndOffset) {
     /** Returns this report as the metadata keeps it. */
-    public LostMember from(BrokerId broker) {
-        return new LostMember(broker, cause, lastRecordEpoch, logEndOffset);
+    public ReplicaReport from(BrokerId broker) {
+        return new ReplicaReport(broker, cause, lastRecordEpoch, logEndOffset);
     }
 
     /** Returns a copy for a replica that is known to have lost records. */

@@ -234,7 +234,7 @@ public sealed interface MetadataRecord {
      *
      * @param isr the in-sync set; empty only where all its members were lost
      * @param eligible outside the in-sync set, but known to hold every committed record
-     * @param lostMembers see {@link LostMember}. The only one that may be in the ISR too is a leader that was elected for
+     * @param reports those of the doubtful and the lost replicas. The only one that may be in the ISR too is a leader that was elected for
      *     its report, and has not confirmed an ISR yet
      * @param leader broker id, {@link #NO_LEADER} for none
      * @param leaderEpoch rises with every start of a leadership; -1 before the first
@@ -252,7 +252,7 @@ public sealed interface MetadataRecord {
             List<ReplicaAssignment> replicas,
             List<BrokerId> isr,
             List<BrokerId> eligible,
-            List<LostMember> lostMembers,
+            List<ReplicaReport> reports,
             int leader,
             int leaderEpoch,
             int partitionEpoch,
@@ -269,7 +269,7 @@ public sealed interface MetadataRecord {
             replicas = List.copyOf(replicas);
             isr = List.copyOf(isr);
             eligible = List.copyOf(eligible);
-            lostMembers = List.copyOf(lostMembers);
+            reports = List.copyOf(reports);
         }
 
         /** A partition that is not pinned, and has the commit mode COMMIT. */
@@ -278,7 +278,7 @@ public sealed interface MetadataRecord {
                 List<ReplicaAssignment> replicas,
                 List<BrokerId> isr,
                 List<BrokerId> eligible,
-                List<LostMember> lostMembers,
+                List<ReplicaReport> reports,
                 int leader,
                 int leaderEpoch,
                 int partitionEpoch,
@@ -289,7 +289,7 @@ public sealed interface MetadataRecord {
                     replicas,
                     isr,
                     eligible,
-                    lostMembers,
+                    reports,
                     leader,
                     leaderEpoch,
                     partitionEpoch,
@@ -306,7 +306,7 @@ public sealed interface MetadataRecord {
                     replicas,
                     isr,
                     eligible,
-                    lostMembers,
+                    reports,
                     leader,
                     leaderEpoch,
                     partitionEpoch,

@@ -85,7 +85,7 @@ final class HealthVerdictEnforcer {
                 corrected.replicas(),
                 corrected.isr(),
                 corrected.eligible(),
-                corrected.lostMembers(),
+                corrected.reports(),
                 corrected.leader(),
                 hasOldLeaderEpoch ? corrected.leaderEpoch() : decided.leaderEpoch(),
                 hasOldPartitionEpoch ? corrected.partitionEpoch() : decided.partitionEpoch(),

@@ -1,8 +1,8 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -90,11 +90,11 @@ final class LeaderAndIsrSelector {
         draft.electLeader(leader);
     }
 
-    private Optional<BrokerId> longerLog(PartitionChangeBuilder draft, LostMember winner) {
-        return LostMember.longest(
-                        liveReports(draft).filter(LostMember::isDoubtful).toList())
+    private Optional<BrokerId> longerLog(PartitionChangeBuilder draft, ReplicaReport winner) {
+        return ReplicaReport.longest(
+                        liveReports(draft).filter(ReplicaReport::isDoubtful).toList())
                 .filter(longest -> longest.isLongerThan(winner))
-                .map(LostMember::broker);
+                .map(ReplicaReport::broker);
     }
 
     /**
@@ -147,8 +147,8 @@ final class LeaderAndIsrSelector {
     Optional<BrokerId> bestUncleanCandidate(PartitionChangeBuilder draft) {
         List<BrokerId> live = members(
                 draft, draft.replicas().stream().map(ReplicaAssignment::broker).toList());
-        return LostMember.longest(liveReports(draft).toList())
-                .map(LostMember::broker)
+        return ReplicaReport.longest(liveReports(draft).toList())
+                .map(ReplicaReport::broker)
                 .or(() -> live.stream().findFirst());
     }
 
@@ -178,8 +178,8 @@ final class LeaderAndIsrSelector {
                 .isPresent();
     }
 
-    private Stream<LostMember> liveReports(PartitionChangeBuilder draft) {
-        return draft.lostMembers().stream().filter(member -> isLive(draft, member.broker()));
+    private Stream<ReplicaReport> liveReports(PartitionChangeBuilder draft) {
+        return draft.reports().stream().filter(member -> isLive(draft, member.broker()));
     }
 
     private boolean isLive(PartitionChangeBuilder draft, BrokerId broker) {

@@ -1,8 +1,8 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.EpochGap;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -37,7 +37,7 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
     boolean countsInElections(BrokerId broker) {
         return super.countsInElections(broker)
                 || (keepsFormerMembers()
-                        && reportOf(broker).filter(LostMember::isDoubtful).isPresent());
+                        && reportOf(broker).filter(ReplicaReport::isDoubtful).isPresent());
     }
 
     @Override
@@ -47,18 +47,15 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
 
     @Override
     Optional<LogElection.Winner> compareLogs(List<BrokerId> live, boolean hasWaited) {
-        List<LostMember> reports = lostMembers.stream()
+        List<ReplicaReport> doubtful = reports.stream()
                 .filter(member -> member.isDoubtful() && live.contains(member.broker()))
                 .toList();
         boolean isQuorum = commitMode == FlushMode.QUORUM;
         boolean isDue = isQuorum
-                ? reports.size() >= 2
-                : topic.flushMode() == FlushMode.OS
-                        && isr.isEmpty()
-                        && eligible.isEmpty()
-                        && reports.equals(lostMembers);
+                ? doubtful.size() >= 2
+                : topic.flushMode() == FlushMode.OS && isr.isEmpty() && eligible.isEmpty() && doubtful.equals(reports);
         return isDue
-                ? LostMember.longest(reports).map(report -> new LogElection.Winner(report.broker(), isQuorum))
+                ? ReplicaReport.longest(doubtful).map(report -> new LogElection.Winner(report.broker(), isQuorum))
                 : Optional.empty();
     }
 
@@ -77,7 +74,7 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
     void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
         if (confirms(members, mode) && (keepsFormerMembers() || mode != FlushMode.COMMIT)) {
             completeReplicas.retainAll(members);
-            lostMembers = List.of();
+            reports = List.of();
             commitMode = mode;
         }
         changeIsr(members);

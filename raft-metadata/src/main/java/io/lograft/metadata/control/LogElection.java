@@ -1,7 +1,7 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param reports those of the live replicas that know of no loss. Of equal logs, the first wins
  * @param isComplete no other replica counts in elections
  */
-public record LogElection(List<LostMember> reports, boolean isComplete, FlushMode commitMode) {
+public record LogElection(List<ReplicaReport> reports, boolean isComplete, FlushMode commitMode) {
     /** The next leader. An unclean one may lack committed records. */
     record Winner(BrokerId broker, boolean isClean) {}
 
@@ -38,7 +38,7 @@ public record LogElection(List<LostMember> reports, boolean isComplete, FlushMod
         // With flush.mode=os, a power cut of all replicas may lose records, and no wait brings them back.
         boolean isUnavoidable = isComplete && commitMode != FlushMode.QUORUM;
         return isClean || isUnavoidable
-                ? LostMember.longest(reports)
+                ? ReplicaReport.longest(reports)
                         .flatMap(longest -> reports.stream()
                                 .filter(report -> !longest.isLongerThan(report))
                                 .findFirst())
@@ -46,12 +46,12 @@ public record LogElection(List<LostMember> reports, boolean isComplete, FlushMod
                 : Optional.empty();
     }
 
-    private boolean suffice(List<LostMember> some) {
+    private boolean suffice(List<ReplicaReport> some) {
         return suffice(some, commitMode);
     }
 
     /** Returns true if one of these doubtful replicas has every committed record, unless its disk has a fault. */
-    public static boolean suffice(List<LostMember> some, FlushMode commitMode) {
+    public static boolean suffice(List<ReplicaReport> some, FlushMode commitMode) {
         return some.stream().anyMatch(report -> report.cause() == LostReplica.Cause.RESTART)
                 || (commitMode == FlushMode.QUORUM && some.size() >= 2);
     }

@@ -3,12 +3,12 @@ package io.lograft.metadata.control;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -47,7 +47,7 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
     private Optional<Reassignment> reassignment;
     protected List<BrokerId> isr;
     protected List<BrokerId> eligible;
-    protected List<LostMember> lostMembers;
+    protected List<ReplicaReport> reports;
     private int leader;
     private int leaderEpoch;
     private int lastUncleanEpoch;
@@ -72,7 +72,7 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
         this.reassignment = before.reassignment();
         this.isr = before.isr();
         this.eligible = before.eligible();
-        this.lostMembers = before.lostMembers();
+        this.reports = before.reports();
         this.leader = before.leader();
         this.leaderEpoch = before.leaderEpoch();
         this.lastUncleanEpoch = before.lastUncleanEpoch();
@@ -104,8 +104,8 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
         return eligible;
     }
 
-    List<LostMember> lostMembers() {
-        return lostMembers;
+    List<ReplicaReport> reports() {
+        return reports;
     }
 
     FlushMode commitMode() {
@@ -120,16 +120,14 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
         return leader == broker.value();
     }
 
-    Optional<LostMember> reportOf(BrokerId broker) {
-        return lostMembers.stream()
-                .filter(member -> member.broker().equals(broker))
-                .findFirst();
+    Optional<ReplicaReport> reportOf(BrokerId broker) {
+        return reports.stream().filter(report -> report.broker().equals(broker)).findFirst();
     }
 
     /** Returns the replicas outside the ISR that an election relies on: the eligible and the doubtful ones. */
     List<BrokerId> formerMembers() {
         Stream<BrokerId> doubtful =
-                lostMembers.stream().filter(LostMember::isDoubtful).map(LostMember::broker);
+                reports.stream().filter(ReplicaReport::isDoubtful).map(ReplicaReport::broker);
         return Stream.concat(eligible.stream(), doubtful.filter(broker -> !isr.contains(broker)))
                 .toList();
     }
@@ -148,7 +146,7 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
      * Returns the report for which the only ISR member was elected, as long as a former member could still turn out to
      * have more records. A confirmation ends that time.
      */
-    Optional<LostMember> unconfirmedWinner() {
+    Optional<ReplicaReport> unconfirmedWinner() {
         return formerMembers().isEmpty()
                 ? Optional.empty()
                 : isr.stream().flatMap(member -> reportOf(member).stream()).findFirst();
@@ -160,12 +158,12 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
      * @param live the live replicas, the most suitable leader first
      */
     Optional<LogElection.Winner> compareLogs(List<BrokerId> live, boolean hasWaited) {
-        List<LostMember> reports = live.stream()
+        List<ReplicaReport> doubtful = live.stream()
                 .flatMap(broker -> reportOf(broker).stream())
-                .filter(LostMember::isDoubtful)
+                .filter(ReplicaReport::isDoubtful)
                 .toList();
-        boolean isComplete = isr.isEmpty() && formerMembers().size() == reports.size();
-        return new LogElection(reports, isComplete, commitMode).winner(hasWaited);
+        boolean isComplete = isr.isEmpty() && formerMembers().size() == doubtful.size();
+        return new LogElection(doubtful, isComplete, commitMode).winner(hasWaited);
     }
 
     /** Changes the in-sync set. A replica that leaves it is eligible, unless it is still doubtful. */
@@ -184,14 +182,14 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
     void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
         if (confirms(members, mode)) {
             completeReplicas.retainAll(members);
-            lostMembers = List.of();
+            reports = List.of();
             commitMode = mode;
             epochGap = gap.isEmpty() ? epochGap : gap;
         } else if (unconfirmedWinner().isPresent()) {
             // A copy of the winner's log would be trusted more than the winner itself.
             return;
         }
-        dropReports(member -> members.contains(member.broker()));
+        dropReports(report -> members.contains(report.broker()));
         changeIsr(members);
     }
 
@@ -201,8 +199,8 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
         return IsrConfirmationPolicy.confirms(mode, members.size(), replicas.size(), minimum, hasTarget);
     }
 
-    protected final void dropReports(Predicate<LostMember> isNeedless) {
-        lostMembers = lostMembers.stream().filter(isNeedless.negate()).toList();
+    protected final void dropReports(Predicate<ReplicaReport> isNeedless) {
+        reports = reports.stream().filter(isNeedless.negate()).toList();
     }
 
     /**
@@ -227,7 +225,7 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
         minimum = topic.effectiveMinIsr(
                 next.size() - ongoing.map(change -> change.added().size()).orElse(0));
         completeReplicas.retainAll(ids);
-        dropReports(member -> !ids.contains(member.broker()));
+        dropReports(report -> !ids.contains(report.broker()));
         changeIsr(isr.stream().filter(ids::contains).toList());
         leader.ifPresent(this::electLeader);
     }
@@ -242,7 +240,7 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
         }
         leader = newLeader.value();
         leaderEpoch = before.leaderEpoch() + 1;
-        dropReports(member -> !member.isDoubtful());
+        dropReports(ReplicaReport::isLost);
     }
 
     /** Elects a leader that may lack committed records. Its log is the truth now, and no other is known to equal it. */
@@ -256,7 +254,7 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
     protected final void leadAlone(BrokerId newLeader) {
         isr = List.of(newLeader);
         eligible = List.of();
-        lostMembers = List.of();
+        reports = List.of();
         beginUncleanEpoch(newLeader);
     }
 
@@ -280,19 +278,19 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
      * not count in elections, so its report is kept only for an unclean one.
      */
     void markLost(BrokerId broker, LostReplica lost) {
-        LostMember later = (epochGap.contains(lost.lastRecordEpoch()) ? lost.asLostByDisk() : lost).from(broker);
+        ReplicaReport later = (epochGap.contains(lost.lastRecordEpoch()) ? lost.asLostByDisk() : lost).from(broker);
         replaceReport(reportOf(broker).map(former -> former.updatedBy(later)).orElse(later));
-        dropReports(member -> hasLeader() && !member.isDoubtful());
+        dropReports(report -> hasLeader() && report.isLost());
     }
 
-    protected final void replaceReport(LostMember report) {
+    protected final void replaceReport(ReplicaReport report) {
         BrokerId broker = report.broker();
         if (isr.contains(broker)
                 || eligible.contains(broker)
                 || reportOf(broker).isPresent()) {
-            dropReports(member -> member.broker().equals(broker));
-            lostMembers = Stream.concat(lostMembers.stream(), Stream.of(report))
-                    .sorted(Comparator.comparing(LostMember::broker))
+            dropReports(former -> former.broker().equals(broker));
+            reports = Stream.concat(reports.stream(), Stream.of(report))
+                    .sorted(Comparator.comparing(ReplicaReport::broker))
                     .toList();
         }
         isr = without(isr, broker);
@@ -324,13 +322,13 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
 
     private PartitionImage imageWithEpoch(int partitionEpoch) {
         // A winner's report is needed only while another replica could beat it.
-        dropReports(member -> isr.contains(member.broker()) && formerMembers().isEmpty());
+        dropReports(report -> isr.contains(report.broker()) && formerMembers().isEmpty());
         return new PartitionImage(
                 before.partition(),
                 replicas,
                 isr,
                 eligible,
-                lostMembers,
+                reports,
                 leader,
                 leaderEpoch,
                 partitionEpoch,

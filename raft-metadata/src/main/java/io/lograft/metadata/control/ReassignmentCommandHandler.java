@@ -240,7 +240,7 @@ final class ReassignmentCommandHandler {
         boolean isHarmless() {
             return partition.isr().stream().allMatch(this::isKept)
                     && partition.eligible().stream().allMatch(this::isKept)
-                    && partition.lostMembers().stream().allMatch(member -> isKept(member.broker()));
+                    && partition.reports().stream().allMatch(member -> isKept(member.broker()));
         }
     }
 

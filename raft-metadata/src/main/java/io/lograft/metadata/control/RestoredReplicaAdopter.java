@@ -1,12 +1,12 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -87,9 +87,9 @@ public final class RestoredReplicaAdopter {
      */
     static void keepBest(LeaderAndIsrSelector choice, PartitionChangeBuilder draft) {
         draft.reassignment().filter(move -> move.added().isEmpty()).ifPresent(move -> {
-            Stream<BrokerId> reported = draft.lostMembers().stream()
-                    .sorted(LostMember.MOST_RECORDS.reversed())
-                    .map(LostMember::broker);
+            Stream<BrokerId> reported = draft.reports().stream()
+                    .sorted(ReplicaReport.MOST_RECORDS.reversed())
+                    .map(ReplicaReport::broker);
             List<BrokerId> best = Stream.concat(reported, move.target().stream())
                     .distinct()
                     .sorted(Comparator.comparing(broker ->

@@ -1,10 +1,10 @@
 package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.EpochGap;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -21,7 +21,7 @@ public record PartitionImage(
         List<ReplicaAssignment> replicas,
         List<BrokerId> isr,
         List<BrokerId> eligible,
-        List<LostMember> lostMembers,
+        List<ReplicaReport> reports,
         int leader,
         int leaderEpoch,
         int partitionEpoch,
@@ -37,7 +37,7 @@ public record PartitionImage(
             List<ReplicaAssignment> replicas,
             List<BrokerId> isr,
             List<BrokerId> eligible,
-            List<LostMember> lostMembers,
+            List<ReplicaReport> reports,
             int leader,
             int leaderEpoch,
             int partitionEpoch,
@@ -48,7 +48,7 @@ public record PartitionImage(
                 replicas,
                 isr,
                 eligible,
-                lostMembers,
+                reports,
                 leader,
                 leaderEpoch,
                 partitionEpoch,
@@ -65,7 +65,7 @@ public record PartitionImage(
                 record.replicas(),
                 record.isr(),
                 record.eligible(),
-                record.lostMembers(),
+                record.reports(),
                 record.leader(),
                 record.leaderEpoch(),
                 record.partitionEpoch(),
@@ -82,7 +82,7 @@ public record PartitionImage(
                 replicas,
                 isr,
                 eligible,
-                lostMembers,
+                reports,
                 leader,
                 leaderEpoch,
                 partitionEpoch,
@@ -103,7 +103,7 @@ public record PartitionImage(
 
     /** Returns true if the replica has restarted without a known loss, and an election would compare its log. */
     public boolean isDoubtful(BrokerId broker) {
-        return lostMembers.stream().anyMatch(member -> member.broker().equals(broker) && member.isDoubtful());
+        return reports.stream().anyMatch(member -> member.broker().equals(broker) && member.isDoubtful());
     }
 
     /** Returns the doubtful replicas outside the ISR, in assignment order. */

@@ -22,7 +22,6 @@ import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -37,6 +36,7 @@ import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.command.SettingsOwner;
@@ -387,7 +387,7 @@ final class CodecGoldenTest {
                                 new ReplicaAssignment(new BrokerId(1), DIRECTORY)),
                         List.of(new BrokerId(0)),
                         List.of(new BrokerId(2)),
-                        List.of(new LostMember(new BrokerId(1), LostReplica.Cause.DISK, -1, 77)),
+                        List.of(new ReplicaReport(new BrokerId(1), LostReplica.Cause.DISK, -1, 77)),
                         -1,
                         4,
                         5,

@@ -82,7 +82,7 @@ final class ElectLeadersCommandHandlerTest {
         assertThat(partition().hasLeader()).isFalse();
         assertThat(elect(PartitionElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(3);
-        assertThat(partition().lostMembers()).isEmpty();
+        assertThat(partition().reports()).isEmpty();
     }
 
     @Test

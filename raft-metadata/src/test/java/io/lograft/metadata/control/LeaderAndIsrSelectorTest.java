@@ -172,7 +172,7 @@ final class LeaderAndIsrSelectorTest {
     }
 
     @Test
-    void aLostMemberLeavesBothSetsInTheSameCommand() {
+    void aLostReplicaLeavesBothSetsInTheSameCommand() {
         world.fence(1);
         world.fence(2);
         world.start(2, lost(id, Cause.DISK, 0, 10));
@@ -205,7 +205,7 @@ final class LeaderAndIsrSelectorTest {
         assertThat(after.leader()).isEqualTo(2);
         assertThat(after.isr()).isEqualTo(ids(2));
         assertThat(after.isUnclean()).isTrue();
-        assertThat(after.lostMembers()).isEmpty();
+        assertThat(after.reports()).isEmpty();
     }
 
     @Test
@@ -272,7 +272,7 @@ final class LeaderAndIsrSelectorTest {
         world.fence(broker);
         world.start(broker, lost(single, Cause.UNFLUSHED_TAIL, 0, 5));
         assertThat(world.partition(single).hasLeader()).isFalse();
-        assertThat(world.partition(single).lostMembers().get(0).cause()).isEqualTo(Cause.DISK);
+        assertThat(world.partition(single).reports().get(0).cause()).isEqualTo(Cause.DISK);
     }
 
     @Test

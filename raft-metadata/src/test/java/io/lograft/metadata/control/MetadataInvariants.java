@@ -98,7 +98,7 @@ public final class MetadataInvariants {
         }
         if (partition.hasLeader()) {
             assertThat(partition.isr()).as(what).contains(new BrokerId(partition.leader()));
-            assertThat(partition.lostMembers()).as(what).allMatch(member -> keepsFormerMembers && member.isDoubtful());
+            assertThat(partition.reports()).as(what).allMatch(member -> keepsFormerMembers && member.isDoubtful());
             for (BrokerId member : partition.isr()) {
                 assertThat(isLive(image, partition.replica(member).orElseThrow()))
                         .as(what)
@@ -181,7 +181,7 @@ public final class MetadataInvariants {
                 && image.supports(Feature.COMPARED_LOGS)) {
             assertThat(after.isr()).as(what).containsExactly(new BrokerId(after.leader()));
             assertThat(after.eligible()).as(what).isEmpty();
-            assertThat(after.lostMembers()).as(what).isEmpty();
+            assertThat(after.reports()).as(what).isEmpty();
             // Without an operator, only unflushed tails of flush.mode=os are given up.
             assertThat(isOperatorsChoice(command) || before.commitMode() != FlushMode.QUORUM)
                     .as(what)
@@ -265,9 +265,7 @@ public final class MetadataInvariants {
     /** The one exception but for an operator: every member lost no more than a tail that was never promised on disk. */
     private static void checkPowerLoss(Supplier<String> what, TopicImage topic, PartitionImage before) {
         assertThat(topic.flushMode()).as(what).isEqualTo(FlushMode.OS);
-        assertThat(before.lostMembers())
-                .as(what)
-                .allMatch(member -> member.cause() == LostReplica.Cause.UNFLUSHED_TAIL);
+        assertThat(before.reports()).as(what).allMatch(member -> member.cause() == LostReplica.Cause.UNFLUSHED_TAIL);
     }
 
     private static boolean isLive(ClusterImage image, ReplicaAssignment replica) {

@@ -114,7 +114,7 @@ class RestartElectionTest {
         restart(2, COMMITTED_END);
 
         assertThat(partition().leader()).isEqualTo(2);
-        assertThat(partition().lostMembers()).isEmpty();
+        assertThat(partition().reports()).isEmpty();
     }
 
     @Test

@@ -47,7 +47,7 @@ enum BalanceMistake {
                                                 one.replicas(),
                                                 one.isr(),
                                                 one.eligible(),
-                                                one.lostMembers(),
+                                                one.reports(),
                                                 one.leader(),
                                                 one.leaderEpoch(),
                                                 one.partitionEpoch(),

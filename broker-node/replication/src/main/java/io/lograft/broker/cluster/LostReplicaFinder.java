@@ -3,9 +3,9 @@ package io.lograft.broker.cluster;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.control.LogElection;
 import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.BrokerImage;
@@ -117,7 +117,7 @@ public final class LostReplicaFinder {
                 .filter(partition -> Stream.concat(partition.isr().stream(), partition.eligible().stream())
                                 .anyMatch(isOtherLive)
                         || LogElection.suffice(
-                                partition.lostMembers().stream()
+                                partition.reports().stream()
                                         .filter(report -> report.isDoubtful() && isOtherLive.test(report.broker()))
                                         .toList(),
                                 partition.commitMode()))
@@ -146,7 +146,7 @@ public final class LostReplicaFinder {
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 // The next leader is chosen from the loss reports, so an outdated report must be replaced.
-                boolean hasReported = partition.lostMembers().stream()
+                boolean hasReported = partition.reports().stream()
                         .anyMatch(member -> member.broker().equals(self));
                 if (hasReported || partition.countsInElections(self)) {
                     PartitionId id = new PartitionId(topic.id(), partition.partition());
@@ -164,8 +164,8 @@ public final class LostReplicaFinder {
     }
 
     /** A long list is reported in parts, which ends only because each part is then left out. */
-    private static boolean isReported(ClusterImage image, PartitionImage partition, LostMember found) {
-        return partition.lostMembers().stream()
+    private static boolean isReported(ClusterImage image, PartitionImage partition, ReplicaReport found) {
+        return partition.reports().stream()
                 .filter(known -> known.broker().equals(found.broker())
                         && !partition.isr().contains(known.broker()))
                 .anyMatch(known -> known.updatedBy(found).equals(known)

@@ -9,10 +9,10 @@ import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -80,8 +80,8 @@ class LostReplicaFinderTest {
 
     @Test
     void withTheCommitModeQuorumAPowerCutIsReportedOnceForEachStateOfTheLog() {
-        LostMember reported = new LostMember(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
-        LostMember outdated = new LostMember(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 90);
+        ReplicaReport reported = new ReplicaReport(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+        ReplicaReport outdated = new ReplicaReport(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 90);
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
 
         assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of())).containsExactly(tail);
@@ -105,12 +105,13 @@ class LostReplicaFinderTest {
         raiseVersion();
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
 
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, tail.cause(), 3, 90))))
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 90))))
                 .as("a report never grows")
                 .isEmpty();
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, tail.cause(), 3, 110))))
+        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 110))))
                 .containsExactly(tail);
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new LostMember(SELF, LostReplica.Cause.RESTART, 3, 100))))
+        assertThat(afterPowerCutWithQuorum(
+                        List.of(), List.of(new ReplicaReport(SELF, LostReplica.Cause.RESTART, 3, 100))))
                 .containsExactly(tail);
     }
 
@@ -135,7 +136,7 @@ class LostReplicaFinderTest {
         image = image.apply(21, List.of(new MetadataRecord.ClusterRecord("cluster", Feature.COMPARED_LOGS.version())));
     }
 
-    private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<LostMember> lost) {
+    private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<ReplicaReport> lost) {
         List<ReplicaAssignment> replicas =
                 image.partition(IN_SYNC).orElseThrow().replicas();
         MetadataRecord partition = new MetadataRecord.PartitionRecord(
@@ -258,7 +259,7 @@ class LostReplicaFinderTest {
                         List.of(new ReplicaAssignment(SELF, DIRECTORY)),
                         List.of(),
                         List.of(),
-                        List.of(new LostMember(SELF, LostReplica.Cause.DISK, 3, 100)),
+                        List.of(new ReplicaReport(SELF, LostReplica.Cause.DISK, 3, 100)),
                         -1,
                         0,
                         1,

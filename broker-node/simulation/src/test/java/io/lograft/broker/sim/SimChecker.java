@@ -3,8 +3,8 @@ package io.lograft.broker.sim;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimulationFailure;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -196,7 +196,7 @@ public final class SimChecker {
         Truth truth = truth(partition);
         Set<BrokerId> holders = new TreeSet<>(before.isr());
         holders.addAll(before.eligible());
-        before.lostMembers().forEach(member -> holders.add(member.broker()));
+        before.reports().forEach(member -> holders.add(member.broker()));
         long kept = keptBy(truth, partition, after.leader());
         for (BrokerId holder : holders) {
             check(
@@ -421,7 +421,7 @@ public final class SimChecker {
         Map.Entry<Long, Long> committed = truth(partition.id()).hashes.floorEntry(committedEnd);
         long end = committed.getKey();
         Stream<BrokerId> doubtful =
-                partition.lostMembers().stream().filter(LostMember::isDoubtful).map(LostMember::broker);
+                partition.reports().stream().filter(ReplicaReport::isDoubtful).map(ReplicaReport::broker);
         List<BrokerId> lacking = Stream.of(partition.isr().stream(), partition.eligible().stream(), doubtful)
                 .flatMap(members -> members)
                 .filter(member -> {

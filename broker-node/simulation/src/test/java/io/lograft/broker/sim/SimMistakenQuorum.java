@@ -3,7 +3,6 @@ package io.lograft.broker.sim;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.IsrProposal;
-import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -11,6 +10,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.BrokerImage;
@@ -108,8 +108,8 @@ final class SimMistakenQuorum {
     private static MetadataRecord withFirstBack(
             ClusterImage image, PartitionRecord record, MetadataCommandResult decision) {
         ClusterImage after = image.apply(image.index() + 1, decision.records());
-        return record.lostMembers().stream()
-                .map(LostMember::broker)
+        return record.reports().stream()
+                .map(ReplicaReport::broker)
                 .filter(broker ->
                         after.broker(broker).filter(BrokerImage::isLive).isPresent())
                 .findFirst()
@@ -141,9 +141,9 @@ final class SimMistakenQuorum {
     private static MetadataRecord withFirstDoubtful(
             ClusterImage image, PartitionRecord record, MetadataCommandResult decision) {
         ClusterImage after = image.apply(image.index() + 1, decision.records());
-        return record.lostMembers().stream()
+        return record.reports().stream()
                 .filter(member -> member.isDoubtful() && record.leader() == PartitionRecord.NO_LEADER)
-                .map(LostMember::broker)
+                .map(ReplicaReport::broker)
                 .filter(broker ->
                         after.broker(broker).filter(BrokerImage::isLive).isPresent())
                 .findFirst()
@@ -314,7 +314,7 @@ final class SimMistakenQuorum {
                 of.replicas(),
                 isr,
                 of.eligible(),
-                of.lostMembers(),
+                of.reports(),
                 leader,
                 leaderEpoch,
                 partitionEpoch,

@@ -110,7 +110,7 @@ final class CombinedCluster implements SimTenant {
                 .filter(id -> image().hostedPartition(id)
                         .filter(partition -> !partition.hasLeader()
                                 && partition.replicas().size() == 1
-                                && !partition.lostMembers().isEmpty())
+                                && !partition.reports().isEmpty())
                         .isPresent())
                 .toList();
         if (!stranded.isEmpty()) {

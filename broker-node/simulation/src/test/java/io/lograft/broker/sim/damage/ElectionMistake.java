@@ -76,7 +76,7 @@ enum ElectionMistake {
                 of.replicas(),
                 of.isr(),
                 List.of(),
-                of.lostMembers(),
+                of.reports(),
                 of.leader(),
                 of.leaderEpoch(),
                 of.partitionEpoch(),

@@ -7,22 +7,32 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The report of a replica that was in sync or eligible, but may have lost records since. It is kept in the metadata for
- * as long as an election may need its log, and no record is committed meanwhile.
+ * What a replica that was in sync or eligible has reported about its log. It is kept in the metadata for as long as an
+ * election may need that log, and no record is committed meanwhile. The replica is in one of two states:
+ *
+ * <ul>
+ *   <li>A <em>doubtful</em> replica has restarted, and knows of no loss of fsynced records. It counts in elections.
+ *   <li>A <em>lost</em> replica knows of such a loss. Only an unclean election looks at its report.
+ * </ul>
  *
  * @param lastRecordEpoch the leader epoch of its last record, or -1 if it has none
  * @param logEndOffset its log end offset, which is the start offset if the log is empty
  */
-public record LostMember(BrokerId broker, LostReplica.Cause cause, int lastRecordEpoch, long logEndOffset) {
-    public static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
-            .thenComparingLong(LostMember::logEndOffset)
-            .thenComparing(LostMember::broker, Comparator.reverseOrder());
-    private static final Comparator<LostMember> GREATEST_END =
-            Comparator.comparingLong(LostMember::logEndOffset).thenComparing(MOST_RECORDS);
+public record ReplicaReport(BrokerId broker, LostReplica.Cause cause, int lastRecordEpoch, long logEndOffset) {
+    public static final Comparator<ReplicaReport> MOST_RECORDS = Comparator.comparingInt(ReplicaReport::lastRecordEpoch)
+            .thenComparingLong(ReplicaReport::logEndOffset)
+            .thenComparing(ReplicaReport::broker, Comparator.reverseOrder());
+    private static final Comparator<ReplicaReport> GREATEST_END =
+            Comparator.comparingLong(ReplicaReport::logEndOffset).thenComparing(MOST_RECORDS);
 
     /** Returns true if the replica knows of no loss of records that it had fsynced. */
     public boolean isDoubtful() {
         return cause != LostReplica.Cause.DISK;
+    }
+
+    /** Returns true if the replica knows that it has lost records which it had fsynced. */
+    public boolean isLost() {
+        return !isDoubtful();
     }
 
     /**
@@ -30,14 +40,14 @@ public record LostMember(BrokerId broker, LostReplica.Cause cause, int lastRecor
      * replica's log never counts as longer than before: nothing was committed meanwhile, and what it has appended since
      * must not outrank committed records that it lacks.
      */
-    public LostMember updatedBy(LostMember later) {
+    public ReplicaReport updatedBy(ReplicaReport later) {
         LostReplica.Cause worst = cause.orWorse(later.cause);
-        LostMember end = worst != LostReplica.Cause.DISK && later.isLongerThan(this) ? this : later;
-        return new LostMember(broker, worst, end.lastRecordEpoch, end.logEndOffset);
+        ReplicaReport end = worst != LostReplica.Cause.DISK && later.isLongerThan(this) ? this : later;
+        return new ReplicaReport(broker, worst, end.lastRecordEpoch, end.logEndOffset);
     }
 
     /** Compares the logs as {@link #longest} does. */
-    public boolean isLongerThan(LostMember other) {
+    public boolean isLongerThan(ReplicaReport other) {
         return (lastRecordEpoch != other.lastRecordEpoch || logEndOffset != other.logEndOffset)
                 && longest(List.of(this, other)).orElseThrow().equals(this);
     }
@@ -47,8 +57,8 @@ public record LostMember(BrokerId broker, LostReplica.Cause cause, int lastRecor
      * no such epoch. If it starts above offset 0, everything below was deleted, and so had been committed. The empty log
      * therefore ranks above a log that ends below its start, and below one that ends there or later.
      */
-    public static Optional<LostMember> longest(List<LostMember> reports) {
-        Optional<LostMember> withRecords =
+    public static Optional<ReplicaReport> longest(List<ReplicaReport> reports) {
+        Optional<ReplicaReport> withRecords =
                 reports.stream().filter(report -> report.lastRecordEpoch() >= 0).max(MOST_RECORDS);
         return Stream.concat(withRecords.stream(), reports.stream().filter(report -> report.lastRecordEpoch() < 0))
                 .max(GREATEST_END);
