@@ -69,20 +69,25 @@ final class LeaderAndIsrSelector {
 
     /** Elects the winner of the {@link LogElection} of a partition without a leader, and returns false if it has none. */
     boolean electLongestLog(PartitionChangeBuilder draft, boolean hasWaited) {
+        LogElection.Result result = compareLogs(draft, hasWaited);
+        result.winner().ifPresent(winner -> {
+            if (result.outcome() == LogElection.Outcome.CLEAN) {
+                electAlone(draft, winner);
+            } else {
+                draft.electUncleanLeader(winner);
+            }
+        });
+        return result.winner().isPresent();
+    }
+
+    /** Returns what the {@link LogElection} of a partition without a leader would decide, and changes nothing. */
+    LogElection.Result compareLogs(PartitionChangeBuilder draft, boolean hasWaited) {
         List<BrokerId> live = draft.replicas().stream()
                 .filter(this::isLive)
                 .sorted(Comparator.comparing(replica -> !canTakeWrites(replica)))
                 .map(ReplicaAssignment::broker)
                 .toList();
-        Optional<LogElection.Winner> winner = draft.compareLogs(live, hasWaited);
-        winner.ifPresent(found -> {
-            if (found.isClean()) {
-                electAlone(draft, found.broker());
-            } else {
-                draft.electUncleanLeader(found.broker());
-            }
-        });
-        return winner.isPresent();
+        return draft.compareLogs(live, hasWaited);
     }
 
     private static void electAlone(PartitionChangeBuilder draft, BrokerId leader) {

@@ -1,16 +1,27 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.Reassignment;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The election rules of the metadata versions up to 8. They must never change, because voters replay the commands of
@@ -19,9 +30,42 @@ import java.util.Set;
  * <p>With the commit mode COMMIT, a restarted replica keeps its place, and former members stay eligible only while the ISR
  * is below its minimum. Logs are compared only after a power cut with {@code flush.mode=quorum} or {@code os}.
  */
-final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
+final class LegacyPartitionChangeBuilder implements PartitionChangeBuilder {
+    private final TopicImage topic;
+    private final PartitionImage before;
+    /** The replicas that hold every committed record: members of both sets, before or during the change. */
+    private final Set<BrokerId> completeReplicas = new TreeSet<>();
+
+    private int minimum;
+    private List<ReplicaAssignment> replicas;
+    private Optional<Reassignment> reassignment;
+    private List<BrokerId> isr;
+    private List<BrokerId> eligible;
+    private List<ReplicaReport> reports;
+    private int leader;
+    private int leaderEpoch;
+    private int lastUncleanEpoch;
+    private boolean isPinned;
+    private FlushMode commitMode;
+    private EpochGap epochGap;
+
     LegacyPartitionChangeBuilder(TopicImage topic, PartitionImage before) {
-        super(topic, before);
+        this.topic = topic;
+        this.before = before;
+        this.minimum = topic.effectiveMinIsr(before);
+        this.completeReplicas.addAll(before.isr());
+        this.completeReplicas.addAll(before.eligible());
+        this.replicas = before.replicas();
+        this.reassignment = before.reassignment();
+        this.isr = before.isr();
+        this.eligible = before.eligible();
+        this.reports = before.reports();
+        this.leader = before.leader();
+        this.leaderEpoch = before.leaderEpoch();
+        this.lastUncleanEpoch = before.lastUncleanEpoch();
+        this.isPinned = before.isPinned();
+        this.commitMode = before.commitMode();
+        this.epochGap = before.epochGap();
     }
 
     private boolean keepsFormerMembers() {
@@ -29,24 +73,86 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
     }
 
     @Override
-    List<BrokerId> formerMembers() {
+    public List<ReplicaAssignment> replicas() {
+        return replicas;
+    }
+
+    @Override
+    public Optional<ReplicaAssignment> replica(BrokerId broker) {
+        return replicas.stream()
+                .filter(replica -> replica.broker().equals(broker))
+                .findFirst();
+    }
+
+    @Override
+    public Optional<Reassignment> reassignment() {
+        return reassignment;
+    }
+
+    @Override
+    public List<BrokerId> isr() {
+        return isr;
+    }
+
+    @Override
+    public List<BrokerId> eligible() {
         return eligible;
     }
 
     @Override
-    boolean countsInElections(BrokerId broker) {
-        return super.countsInElections(broker)
+    public List<ReplicaReport> reports() {
+        return reports;
+    }
+
+    @Override
+    public FlushMode commitMode() {
+        return commitMode;
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return leader != PartitionRecord.NO_LEADER;
+    }
+
+    @Override
+    public boolean isLedBy(BrokerId broker) {
+        return leader == broker.value();
+    }
+
+    @Override
+    public Optional<ReplicaReport> reportOf(BrokerId broker) {
+        return reports.stream().filter(report -> report.broker().equals(broker)).findFirst();
+    }
+
+    @Override
+    public List<BrokerId> formerMembers() {
+        return eligible;
+    }
+
+    @Override
+    public boolean countsInElections(BrokerId broker) {
+        return isr.contains(broker)
+                || eligible.contains(broker)
                 || (keepsFormerMembers()
                         && reportOf(broker).filter(ReplicaReport::isDoubtful).isPresent());
     }
 
     @Override
-    boolean needsDirectoryOf(BrokerId broker) {
-        return commitMode == FlushMode.QUORUM ? countsInElections(broker) : super.countsInElections(broker);
+    public boolean needsDirectoryOf(BrokerId broker) {
+        return commitMode == FlushMode.QUORUM
+                ? countsInElections(broker)
+                : isr.contains(broker) || eligible.contains(broker);
     }
 
     @Override
-    Optional<LogElection.Winner> compareLogs(List<BrokerId> live, boolean hasWaited) {
+    public Optional<ReplicaReport> unconfirmedWinner() {
+        return formerMembers().isEmpty()
+                ? Optional.empty()
+                : isr.stream().flatMap(member -> reportOf(member).stream()).findFirst();
+    }
+
+    @Override
+    public LogElection.Result compareLogs(List<BrokerId> live, boolean hasWaited) {
         List<ReplicaReport> doubtful = reports.stream()
                 .filter(member -> member.isDoubtful() && live.contains(member.broker()))
                 .toList();
@@ -54,13 +160,21 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
         boolean isDue = isQuorum
                 ? doubtful.size() >= 2
                 : topic.flushMode() == FlushMode.OS && isr.isEmpty() && eligible.isEmpty() && doubtful.equals(reports);
-        return isDue
-                ? ReplicaReport.longest(doubtful).map(report -> new LogElection.Winner(report.broker(), isQuorum))
-                : Optional.empty();
+        if (isDue && !doubtful.isEmpty()) {
+            return new LogElection.Result(
+                    isQuorum ? LogElection.Outcome.CLEAN : LogElection.Outcome.UNCLEAN,
+                    ReplicaReport.longest(doubtful).map(ReplicaReport::broker));
+        }
+        boolean isMemberAway = replicas.stream()
+                .map(ReplicaAssignment::broker)
+                .anyMatch(broker -> countsInElections(broker) && !live.contains(broker));
+        return new LogElection.Result(
+                isMemberAway ? LogElection.Outcome.WAITING_FOR_MEMBER : LogElection.Outcome.WAITING_FOR_OPERATOR,
+                Optional.empty());
     }
 
     @Override
-    void changeIsr(Collection<BrokerId> members) {
+    public void changeIsr(Collection<BrokerId> members) {
         boolean keepsOthers = Set.copyOf(members).size() < minimum || keepsFormerMembers();
         dropReports(member -> keepsFormerMembers() && members.contains(member.broker()));
         eligible = inAssignmentOrder(completeReplicas.stream()
@@ -71,7 +185,7 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
     }
 
     @Override
-    void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
+    public void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
         if (confirms(members, mode) && (keepsFormerMembers() || mode != FlushMode.COMMIT)) {
             completeReplicas.retainAll(members);
             reports = List.of();
@@ -80,28 +194,147 @@ final class LegacyPartitionChangeBuilder extends PartitionChangeBuilder {
         changeIsr(members);
     }
 
+    private boolean confirms(Collection<BrokerId> members, FlushMode mode) {
+        boolean hasTarget =
+                reassignment.filter(move -> members.containsAll(move.target())).isPresent();
+        return mode == FlushMode.QUORUM ? members.size() == replicas.size() : members.size() >= minimum || hasTarget;
+    }
+
+    private void dropReports(Predicate<ReplicaReport> isNeedless) {
+        reports = reports.stream().filter(isNeedless.negate()).toList();
+    }
+
     @Override
-    void electLeader(BrokerId newLeader) {
-        super.electLeader(newLeader);
+    public void assign(List<ReplicaAssignment> next, Optional<Reassignment> ongoing, Optional<BrokerId> leader) {
+        Set<BrokerId> ids = next.stream().map(ReplicaAssignment::broker).collect(Collectors.toCollection(TreeSet::new));
+        boolean dropsReplica = replicas.stream().anyMatch(replica -> !ids.contains(replica.broker()));
+        if (dropsReplica && hasLeader() && leader.isEmpty()) {
+            throw new IllegalStateException("the leadership continues, though only " + ids + " remain of " + replicas);
+        }
+        replicas = List.copyOf(next);
+        reassignment = ongoing;
+        minimum = topic.effectiveMinIsr(
+                next.size() - ongoing.map(change -> change.added().size()).orElse(0));
+        completeReplicas.retainAll(ids);
+        dropReports(report -> !ids.contains(report.broker()));
+        changeIsr(isr.stream().filter(ids::contains).toList());
+        leader.ifPresent(this::electLeader);
+    }
+
+    @Override
+    public void electLeader(BrokerId newLeader) {
+        if (!isr.contains(newLeader)) {
+            throw new IllegalStateException("leader " + newLeader + " is not in the ISR " + isr);
+        }
+        leader = newLeader.value();
+        leaderEpoch = before.leaderEpoch() + 1;
+        dropReports(ReplicaReport::isLost);
         dropReports(member -> !keepsFormerMembers());
     }
 
     @Override
-    void electUncleanLeader(BrokerId newLeader) {
+    public void electUncleanLeader(BrokerId newLeader) {
         if (keepsFormerMembers()) {
-            super.electUncleanLeader(newLeader);
-        } else {
-            leadAlone(newLeader);
+            completeReplicas.clear();
+            commitMode = FlushMode.COMMIT;
+            epochGap = EpochGap.NONE;
         }
+        isr = List.of(newLeader);
+        eligible = List.of();
+        reports = List.of();
+        beginUncleanEpoch(newLeader);
     }
 
     @Override
-    void markLost(BrokerId broker, LostReplica lost) {
+    public void beginUncleanEpoch(BrokerId newLeader) {
+        electLeader(newLeader);
+        lastUncleanEpoch = leaderEpoch;
+    }
+
+    @Override
+    public void updatePinning(MoveReason reason) {
+        isPinned = reason == MoveReason.OPERATOR || (isPinned && reason != MoveReason.REBALANCE);
+    }
+
+    @Override
+    public void clearLeader() {
+        leader = PartitionRecord.NO_LEADER;
+    }
+
+    @Override
+    public void markLost(BrokerId broker, LostReplica lost) {
         boolean hasTails = topic.flushMode() == FlushMode.OS || commitMode == FlushMode.QUORUM;
         boolean wasLost =
                 reportOf(broker).filter(former -> !former.isDoubtful()).isPresent();
         replaceReport((hasTails && !wasLost ? lost : lost.asLostByDisk()).from(broker));
         dropReports(member ->
                 member.broker().equals(broker) && hasLeader() && !(keepsFormerMembers() && member.isDoubtful()));
+    }
+
+    private void replaceReport(ReplicaReport report) {
+        BrokerId broker = report.broker();
+        if (isr.contains(broker)
+                || eligible.contains(broker)
+                || reportOf(broker).isPresent()) {
+            dropReports(former -> former.broker().equals(broker));
+            reports = Stream.concat(reports.stream(), Stream.of(report))
+                    .sorted(Comparator.comparing(ReplicaReport::broker))
+                    .toList();
+        }
+        isr = without(isr, broker);
+        eligible = without(eligible, broker);
+        completeReplicas.remove(broker);
+        if (isLedBy(broker)) {
+            clearLeader();
+        }
+    }
+
+    @Override
+    public void moveTo(BrokerId broker, DirectoryId directory) {
+        List<ReplicaAssignment> moved = new ArrayList<>(replicas);
+        moved.replaceAll(
+                replica -> replica.broker().equals(broker) ? new ReplicaAssignment(broker, directory) : replica);
+        replicas = List.copyOf(moved);
+    }
+
+    @Override
+    public PartitionImage build() {
+        PartitionImage after = imageWithEpoch(before.partitionEpoch());
+        return after.equals(before) ? before : buildWithNewEpoch();
+    }
+
+    @Override
+    public PartitionImage buildWithNewEpoch() {
+        return imageWithEpoch(before.partitionEpoch() + 1);
+    }
+
+    private PartitionImage imageWithEpoch(int partitionEpoch) {
+        // A winner's report is needed only while another replica could beat it.
+        dropReports(report -> isr.contains(report.broker()) && formerMembers().isEmpty());
+        return new PartitionImage(
+                before.partition(),
+                replicas,
+                isr,
+                eligible,
+                reports,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                lastUncleanEpoch,
+                reassignment,
+                isPinned,
+                commitMode,
+                epochGap);
+    }
+
+    private List<BrokerId> inAssignmentOrder(Collection<BrokerId> members) {
+        return replicas.stream()
+                .map(ReplicaAssignment::broker)
+                .filter(members::contains)
+                .toList();
+    }
+
+    private static List<BrokerId> without(List<BrokerId> members, BrokerId broker) {
+        return members.stream().filter(member -> !member.equals(broker)).toList();
     }
 }

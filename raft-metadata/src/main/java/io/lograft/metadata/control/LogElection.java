@@ -20,30 +20,77 @@ import java.util.Optional;
  * </ul>
  *
  * <p>No replica is believed on its own word, so an election waits for a spare report: the others must still suffice if
- * any one is wrong. It does without the spare if nobody else could report, or after the controller's wait.
+ * any one is wrong. It does without the spare if no other replica could report, or after the controller's wait.
+ *
+ * <pre>
+ * the reports are      all members have reported    a member is away
+ * WITH_SPARE           CLEAN                        CLEAN
+ * SUFFICIENT           CLEAN                        WAITING_FOR_SPARE_REPORT, and CLEAN after the wait
+ * UNFLUSHED            UNCLEAN                      WAITING_FOR_MEMBER
+ * TOO_FEW              WAITING_FOR_OPERATOR         WAITING_FOR_MEMBER
+ * </pre>
  *
  * @param reports those of the live replicas that know of no loss. Of equal logs, the first wins
  * @param isComplete no other replica counts in elections
  */
 public record LogElection(List<ReplicaReport> reports, boolean isComplete, FlushMode commitMode) {
-    /** The next leader. An unclean one may lack committed records. */
-    record Winner(BrokerId broker, boolean isClean) {}
+    /** What the reports prove. */
+    private enum Evidence {
+        /** They suffice, even if any one of them is wrong. */
+        WITH_SPARE,
+        /** They suffice, unless one of them is wrong. */
+        SUFFICIENT,
+        /** All of them may have lost unflushed records, which {@code flush.mode=os} allows. */
+        UNFLUSHED,
+        /** There is none, or with QUORUM only that of a replica which may have lost unflushed records. */
+        TOO_FEW
+    }
 
-    /** Returns the next leader, or empty if the partition must wait for another replica. */
-    Optional<Winner> winner(boolean hasWaited) {
+    /** How an election ends, or what it waits for. */
+    enum Outcome {
+        /** The winner has every committed record. */
+        CLEAN,
+        /** The winner may lack committed records, and no wait would bring them back. */
+        UNCLEAN,
+        /** One more report is wanted, but only for {@code leader.election.wait.ms}. */
+        WAITING_FOR_SPARE_REPORT,
+        /** A member that is away has to lead or to report its log. */
+        WAITING_FOR_MEMBER,
+        /** No replica is known to have every committed record, and no member is away. */
+        WAITING_FOR_OPERATOR
+    }
+
+    /** The outcome, with the next leader if that is CLEAN or UNCLEAN. */
+    record Result(Outcome outcome, Optional<BrokerId> winner) {}
+
+    Result decide(boolean hasWaited) {
+        Outcome outcome = switch (evidence()) {
+            case WITH_SPARE -> Outcome.CLEAN;
+            case SUFFICIENT -> isComplete || hasWaited ? Outcome.CLEAN : Outcome.WAITING_FOR_SPARE_REPORT;
+            case UNFLUSHED -> isComplete ? Outcome.UNCLEAN : Outcome.WAITING_FOR_MEMBER;
+            case TOO_FEW -> isComplete ? Outcome.WAITING_FOR_OPERATOR : Outcome.WAITING_FOR_MEMBER;
+        };
+        boolean isDecided = outcome == Outcome.CLEAN || outcome == Outcome.UNCLEAN;
+        return new Result(outcome, isDecided ? Optional.of(longestLog()) : Optional.empty());
+    }
+
+    private Evidence evidence() {
+        if (!suffice(reports)) {
+            return reports.isEmpty() || commitMode == FlushMode.QUORUM ? Evidence.TOO_FEW : Evidence.UNFLUSHED;
+        }
         boolean hasSpare = reports.stream()
                 .allMatch(wrong -> suffice(
                         reports.stream().filter(other -> !other.equals(wrong)).toList()));
-        boolean isClean = suffice(reports) && (hasSpare || isComplete || hasWaited);
-        // With flush.mode=os, a power cut of all replicas may lose records, and no wait brings them back.
-        boolean isUnavoidable = isComplete && commitMode != FlushMode.QUORUM;
-        return isClean || isUnavoidable
-                ? ReplicaReport.longest(reports)
-                        .flatMap(longest -> reports.stream()
-                                .filter(report -> !longest.isLongerThan(report))
-                                .findFirst())
-                        .map(report -> new Winner(report.broker(), isClean))
-                : Optional.empty();
+        return hasSpare ? Evidence.WITH_SPARE : Evidence.SUFFICIENT;
+    }
+
+    private BrokerId longestLog() {
+        ReplicaReport longest = ReplicaReport.longest(reports).orElseThrow();
+        return reports.stream()
+                .filter(report -> !longest.isLongerThan(report))
+                .findFirst()
+                .orElseThrow()
+                .broker();
     }
 
     private boolean suffice(List<ReplicaReport> some) {

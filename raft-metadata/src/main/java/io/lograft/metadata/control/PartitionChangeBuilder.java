@@ -4,7 +4,6 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
-import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -14,16 +13,9 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds the next metadata state of a partition (replicas, leader and ISR), like Kafka's class of the same name. An
@@ -32,176 +24,68 @@ import java.util.stream.Stream;
  * <p>It maintains the invariants of every change. Broker lists are in assignment order. An election bumps the leader
  * epoch, and any change bumps the partition epoch.
  *
- * <p>A replica that leaves the ISR may have the only intact copy of a committed record. So it stays eligible, or doubtful
- * once it has restarted, until the leader {@linkplain #acceptProposal confirms} the smaller ISR. The leader commits
- * nothing before that.
+ * <p>The comments describe today's rules, which are in {@link CurrentPartitionChangeBuilder}. The two implementations
+ * share no code, so that a change of these rules cannot change the replay of old commands.
  */
-sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
-    protected final TopicImage topic;
-    private final PartitionImage before;
-    /** The replicas that hold every committed record: members of both sets, before or during the change. */
-    protected final Set<BrokerId> completeReplicas = new TreeSet<>();
-
-    protected int minimum;
-    private List<ReplicaAssignment> replicas;
-    private Optional<Reassignment> reassignment;
-    protected List<BrokerId> isr;
-    protected List<BrokerId> eligible;
-    protected List<ReplicaReport> reports;
-    private int leader;
-    private int leaderEpoch;
-    private int lastUncleanEpoch;
-    private boolean isPinned;
-    protected FlushMode commitMode;
-    private EpochGap epochGap;
-
+sealed interface PartitionChangeBuilder permits CurrentPartitionChangeBuilder, LegacyPartitionChangeBuilder {
     /** Begins a change under the rules of the image's metadata version. */
     static PartitionChangeBuilder of(ClusterImage image, TopicImage topic, PartitionImage before) {
         return image.supports(Feature.COMPARED_LOGS)
-                ? new PartitionChangeBuilder(topic, before)
+                ? new CurrentPartitionChangeBuilder(topic, before)
                 : new LegacyPartitionChangeBuilder(topic, before);
     }
 
-    protected PartitionChangeBuilder(TopicImage topic, PartitionImage before) {
-        this.topic = topic;
-        this.before = before;
-        this.minimum = topic.effectiveMinIsr(before);
-        this.completeReplicas.addAll(before.isr());
-        this.completeReplicas.addAll(before.eligible());
-        this.replicas = before.replicas();
-        this.reassignment = before.reassignment();
-        this.isr = before.isr();
-        this.eligible = before.eligible();
-        this.reports = before.reports();
-        this.leader = before.leader();
-        this.leaderEpoch = before.leaderEpoch();
-        this.lastUncleanEpoch = before.lastUncleanEpoch();
-        this.isPinned = before.isPinned();
-        this.commitMode = before.commitMode();
-        this.epochGap = before.epochGap();
-    }
-
-    List<ReplicaAssignment> replicas() {
-        return replicas;
-    }
+    List<ReplicaAssignment> replicas();
 
     /** The replica at that broker. */
-    Optional<ReplicaAssignment> replica(BrokerId broker) {
-        return replicas.stream()
-                .filter(replica -> replica.broker().equals(broker))
-                .findFirst();
-    }
+    Optional<ReplicaAssignment> replica(BrokerId broker);
 
-    Optional<Reassignment> reassignment() {
-        return reassignment;
-    }
+    Optional<Reassignment> reassignment();
 
-    List<BrokerId> isr() {
-        return isr;
-    }
+    List<BrokerId> isr();
 
-    List<BrokerId> eligible() {
-        return eligible;
-    }
+    List<BrokerId> eligible();
 
-    List<ReplicaReport> reports() {
-        return reports;
-    }
+    List<ReplicaReport> reports();
 
-    FlushMode commitMode() {
-        return commitMode;
-    }
+    FlushMode commitMode();
 
-    boolean hasLeader() {
-        return leader != PartitionRecord.NO_LEADER;
-    }
+    boolean hasLeader();
 
-    boolean isLedBy(BrokerId broker) {
-        return leader == broker.value();
-    }
+    boolean isLedBy(BrokerId broker);
 
-    Optional<ReplicaReport> reportOf(BrokerId broker) {
-        return reports.stream().filter(report -> report.broker().equals(broker)).findFirst();
-    }
+    Optional<ReplicaReport> reportOf(BrokerId broker);
 
     /** Returns the replicas outside the ISR that an election relies on: the eligible and the doubtful ones. */
-    List<BrokerId> formerMembers() {
-        Stream<BrokerId> doubtful =
-                reports.stream().filter(ReplicaReport::isDoubtful).map(ReplicaReport::broker);
-        return Stream.concat(eligible.stream(), doubtful.filter(broker -> !isr.contains(broker)))
-                .toList();
-    }
+    List<BrokerId> formerMembers();
 
     /** See {@link PartitionImage#countsInElections}. */
-    boolean countsInElections(BrokerId broker) {
-        return isr.contains(broker) || formerMembers().contains(broker);
-    }
+    boolean countsInElections(BrokerId broker);
 
     /** Returns true if the broker may not give this replica another directory while its own cannot be used. */
-    boolean needsDirectoryOf(BrokerId broker) {
-        return countsInElections(broker);
-    }
+    boolean needsDirectoryOf(BrokerId broker);
 
     /**
      * Returns the report for which the only ISR member was elected, as long as a former member could still turn out to
      * have more records. A confirmation ends that time.
      */
-    Optional<ReplicaReport> unconfirmedWinner() {
-        return formerMembers().isEmpty()
-                ? Optional.empty()
-                : isr.stream().flatMap(member -> reportOf(member).stream()).findFirst();
-    }
+    Optional<ReplicaReport> unconfirmedWinner();
 
     /**
-     * Returns the winner among the doubtful replicas, for a partition without a live member of either set.
+     * Compares the logs of the doubtful replicas, for a partition without a live member of either set.
      *
      * @param live the live replicas, the most suitable leader first
      */
-    Optional<LogElection.Winner> compareLogs(List<BrokerId> live, boolean hasWaited) {
-        List<ReplicaReport> doubtful = live.stream()
-                .flatMap(broker -> reportOf(broker).stream())
-                .filter(ReplicaReport::isDoubtful)
-                .toList();
-        boolean isComplete = isr.isEmpty() && formerMembers().size() == doubtful.size();
-        return new LogElection(doubtful, isComplete, commitMode).winner(hasWaited);
-    }
+    LogElection.Result compareLogs(List<BrokerId> live, boolean hasWaited);
 
     /** Changes the in-sync set. A replica that leaves it is eligible, unless it is still doubtful. */
-    void changeIsr(Collection<BrokerId> members) {
-        isr = inAssignmentOrder(members);
-        completeReplicas.addAll(members);
-        eligible = inAssignmentOrder(completeReplicas.stream()
-                .filter(broker -> !members.contains(broker) && reportOf(broker).isEmpty())
-                .toList());
-    }
+    void changeIsr(Collection<BrokerId> members);
 
     /**
      * Takes the leader's ISR. The former members, the commit mode and the epoch gap stay as they are, unless the
      * {@link IsrConfirmationPolicy} takes the proposal as a confirmation.
      */
-    void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
-        if (confirms(members, mode)) {
-            completeReplicas.retainAll(members);
-            reports = List.of();
-            commitMode = mode;
-            epochGap = gap.isEmpty() ? epochGap : gap;
-        } else if (unconfirmedWinner().isPresent()) {
-            // A copy of the winner's log would be trusted more than the winner itself.
-            return;
-        }
-        dropReports(report -> members.contains(report.broker()));
-        changeIsr(members);
-    }
-
-    protected final boolean confirms(Collection<BrokerId> members, FlushMode mode) {
-        boolean hasTarget =
-                reassignment.filter(move -> members.containsAll(move.target())).isPresent();
-        return IsrConfirmationPolicy.confirms(mode, members.size(), replicas.size(), minimum, hasTarget);
-    }
-
-    protected final void dropReports(Predicate<ReplicaReport> isNeedless) {
-        reports = reports.stream().filter(isNeedless.negate()).toList();
-    }
+    void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap);
 
     /**
      * Replaces the partition's replicas. The ISR and the eligible set keep the members that remain. No committed record
@@ -214,139 +98,37 @@ sealed class PartitionChangeBuilder permits LegacyPartitionChangeBuilder {
      * @param ongoing the reassignment that is still in progress, if any
      * @param leader the next leader; empty if the current leader epoch continues or there is no leader
      */
-    void assign(List<ReplicaAssignment> next, Optional<Reassignment> ongoing, Optional<BrokerId> leader) {
-        Set<BrokerId> ids = next.stream().map(ReplicaAssignment::broker).collect(Collectors.toCollection(TreeSet::new));
-        boolean dropsReplica = replicas.stream().anyMatch(replica -> !ids.contains(replica.broker()));
-        if (dropsReplica && hasLeader() && leader.isEmpty()) {
-            throw new IllegalStateException("the leadership continues, though only " + ids + " remain of " + replicas);
-        }
-        replicas = List.copyOf(next);
-        reassignment = ongoing;
-        minimum = topic.effectiveMinIsr(
-                next.size() - ongoing.map(change -> change.added().size()).orElse(0));
-        completeReplicas.retainAll(ids);
-        dropReports(report -> !ids.contains(report.broker()));
-        changeIsr(isr.stream().filter(ids::contains).toList());
-        leader.ifPresent(this::electLeader);
-    }
+    void assign(List<ReplicaAssignment> next, Optional<Reassignment> ongoing, Optional<BrokerId> leader);
 
     /**
      * Starts a new leader epoch, even if the leader is unchanged. The leader must be in the ISR. Repeated calls bump
      * the epoch only once, and the last one wins.
      */
-    void electLeader(BrokerId newLeader) {
-        if (!isr.contains(newLeader)) {
-            throw new IllegalStateException("leader " + newLeader + " is not in the ISR " + isr);
-        }
-        leader = newLeader.value();
-        leaderEpoch = before.leaderEpoch() + 1;
-        dropReports(ReplicaReport::isLost);
-    }
+    void electLeader(BrokerId newLeader);
 
     /** Elects a leader that may lack committed records. Its log is the truth now, and no other is known to equal it. */
-    void electUncleanLeader(BrokerId newLeader) {
-        completeReplicas.clear();
-        commitMode = FlushMode.COMMIT;
-        epochGap = EpochGap.NONE;
-        leadAlone(newLeader);
-    }
-
-    protected final void leadAlone(BrokerId newLeader) {
-        isr = List.of(newLeader);
-        eligible = List.of();
-        reports = List.of();
-        beginUncleanEpoch(newLeader);
-    }
+    void electUncleanLeader(BrokerId newLeader);
 
     /** Starts a leader epoch in which followers give up the committed records that this ISR member lacks. */
-    void beginUncleanEpoch(BrokerId newLeader) {
-        electLeader(newLeader);
-        lastUncleanEpoch = leaderEpoch;
-    }
+    void beginUncleanEpoch(BrokerId newLeader);
 
     /** An operator's own choice of replicas pins the partition, and a rebalance hands it back to the controller. */
-    void updatePinning(MoveReason reason) {
-        isPinned = reason == MoveReason.OPERATOR || (isPinned && reason != MoveReason.REBALANCE);
-    }
+    void updatePinning(MoveReason reason);
 
-    void clearLeader() {
-        leader = PartitionRecord.NO_LEADER;
-    }
+    void clearLeader();
 
     /**
      * Takes a replica's report, which removes it from the ISR and the eligible set. A replica that knows of its loss does
      * not count in elections, so its report is kept only for an unclean one.
      */
-    void markLost(BrokerId broker, LostReplica lost) {
-        ReplicaReport later = (epochGap.contains(lost.lastRecordEpoch()) ? lost.asLostByDisk() : lost).from(broker);
-        replaceReport(reportOf(broker).map(former -> former.updatedBy(later)).orElse(later));
-        dropReports(report -> hasLeader() && report.isLost());
-    }
-
-    protected final void replaceReport(ReplicaReport report) {
-        BrokerId broker = report.broker();
-        if (isr.contains(broker)
-                || eligible.contains(broker)
-                || reportOf(broker).isPresent()) {
-            dropReports(former -> former.broker().equals(broker));
-            reports = Stream.concat(reports.stream(), Stream.of(report))
-                    .sorted(Comparator.comparing(ReplicaReport::broker))
-                    .toList();
-        }
-        isr = without(isr, broker);
-        eligible = without(eligible, broker);
-        completeReplicas.remove(broker);
-        if (isLedBy(broker)) {
-            clearLeader();
-        }
-    }
+    void markLost(BrokerId broker, LostReplica lost);
 
     /** Notes that the broker recreates its replica in another directory. */
-    void moveTo(BrokerId broker, DirectoryId directory) {
-        List<ReplicaAssignment> moved = new ArrayList<>(replicas);
-        moved.replaceAll(
-                replica -> replica.broker().equals(broker) ? new ReplicaAssignment(broker, directory) : replica);
-        replicas = List.copyOf(moved);
-    }
+    void moveTo(BrokerId broker, DirectoryId directory);
 
     /** Returns the new state with a bumped partition epoch, or the original object if nothing changed. */
-    PartitionImage build() {
-        PartitionImage after = imageWithEpoch(before.partitionEpoch());
-        return after.equals(before) ? before : buildWithNewEpoch();
-    }
+    PartitionImage build();
 
     /** Returns the new state with a bumped partition epoch, even if nothing changed. */
-    PartitionImage buildWithNewEpoch() {
-        return imageWithEpoch(before.partitionEpoch() + 1);
-    }
-
-    private PartitionImage imageWithEpoch(int partitionEpoch) {
-        // A winner's report is needed only while another replica could beat it.
-        dropReports(report -> isr.contains(report.broker()) && formerMembers().isEmpty());
-        return new PartitionImage(
-                before.partition(),
-                replicas,
-                isr,
-                eligible,
-                reports,
-                leader,
-                leaderEpoch,
-                partitionEpoch,
-                lastUncleanEpoch,
-                reassignment,
-                isPinned,
-                commitMode,
-                epochGap);
-    }
-
-    protected final List<BrokerId> inAssignmentOrder(Collection<BrokerId> members) {
-        return replicas.stream()
-                .map(ReplicaAssignment::broker)
-                .filter(members::contains)
-                .toList();
-    }
-
-    private static List<BrokerId> without(List<BrokerId> members, BrokerId broker) {
-        return members.stream().filter(member -> !member.equals(broker)).toList();
-    }
+    PartitionImage buildWithNewEpoch();
 }
