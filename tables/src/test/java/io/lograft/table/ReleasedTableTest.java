@@ -20,7 +20,7 @@ class ReleasedTableTest {
     private final TableRig rig = new TableRig();
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0"})
+    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
     @Tag("slow")
     void theSameRecordsBecomeTheSameRows(String version) throws Exception {
         try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(FOLDER + version + "/table.zip"))) {
