@@ -101,6 +101,13 @@ final class BrokerReplies {
         cluster health --probe
         """;
 
+    /** For the data of a release with {@code apply} and {@code export}. */
+    private static final String COMMANDS_WITH_APPLY = """
+        apply --dry-run {release}/team.yaml
+        apply {release}/team.yaml
+        export
+        """;
+
     /** These metrics come with the first collection of garbage, whenever that is. */
     private static final String OF_COLLECTIONS = "jvm_gc_pause";
 
@@ -116,9 +123,11 @@ final class BrokerReplies {
                 + (release.hasBucket() ? COMMANDS_WITH_BUCKET : "")
                 + (release.hasSchemas() ? COMMANDS_WITH_SCHEMAS : "")
                 + (release.hasPolicies() ? COMMANDS_WITH_POLICIES : "")
-                + (release.isAtLeast("0.6.0") ? COMMANDS_WITH_QUORUM : "");
+                + (release.isAtLeast("0.6.0") ? COMMANDS_WITH_QUORUM : "")
+                + (release.isAtLeast("0.7.0") ? COMMANDS_WITH_APPLY : "");
         commands.lines().forEach(command -> {
-            String line = command.replace("{log}", logDirectory.toString());
+            String line = command.replace("{log}", logDirectory.toString())
+                    .replace("{release}", release.file("").toString());
             replies.put(command, JsonShape.of(reply(bootstrap, line)));
         });
         return replies;

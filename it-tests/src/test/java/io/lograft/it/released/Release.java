@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Assumptions;
  *   <li>from 0.4.0 on, {@code ReleasedSchemas.java}: the same for schemas, and for records that only the journal has
  *   <li>of 0.4.0, {@code stages.tar.gz}: a bucket with stages, a queue and a deleted topic, made by {@code ReleasedStages.java}
  *   <li>from 0.5.0 on, {@code script.sh}: a script that wrote over HTTP, restored a topic and set a policy, and checks them. From
- *       0.6.0 on, it also has a topic with {@code flush.mode=quorum} and a limit that was changed at run time
+ *       0.6.0 on, it also has a topic with {@code flush.mode=quorum} and a limit that was changed at run time. From 0.7.0
+ *       on, it also applies a file with a topic and a queue
+ *   <li>from 0.7.0 on, {@code team.yaml}: a file for {@code apply}, whose topic and queue the data lack
  * </ul>
  */
 public record Release(String version) {

@@ -182,7 +182,7 @@ class ReleasedVersionTest {
         checkWithKafkasClients(release);
         assertThat(operator.runs("topic describe __consumer_offsets --all-settings"))
                 .as("an upgraded cluster keeps its default")
-                .containsPattern("flush.mode +commit +default");
+                .containsPattern("flush.mode +" + (release.isAtLeast("0.7.0") ? "quorum" : "commit") + " +default");
         if (release.hasSchemas()) {
             // The backup is older than the topic whose records only the journal has.
             checkSchemas(operator);

@@ -17,6 +17,7 @@ import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
@@ -120,7 +121,9 @@ class RollingUpgradeTest {
                 brokers.withKafka();
                 replace(rolledBack, brokers::useTodays);
                 kafkasClientWritesToEachLeader();
-                assertThat(brokers.ids()).noneMatch(this::hasInventory);
+                if (!Feature.LOG_INVENTORY.isSupportedAt(release.metadataVersion())) {
+                    assertThat(brokers.ids()).noneMatch(this::hasInventory);
+                }
                 operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
                 Eventually.holds(
                         WAIT,
