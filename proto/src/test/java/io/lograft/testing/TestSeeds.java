@@ -41,6 +41,19 @@ public record TestSeeds(long first, long count) {
                 count == null ? usualCount : Long.parseLong(count));
     }
 
+    /**
+     * Returns the seeds of this run for a test that checks what only many seeds can show, such as a rare event. It gets so
+     * many even in the quick run, and a replay begins at its seed.
+     */
+    public static TestSeeds atLeast(long count) {
+        return atLeast(count, System.getProperties());
+    }
+
+    static TestSeeds atLeast(long count, Properties options) {
+        TestSeeds seeds = of(count, options);
+        return new TestSeeds(seeds.first(), Math.max(count, seeds.count()));
+    }
+
     /** Returns the seed of this run for a test that needs only one. */
     public static long one() {
         return of(1).first();

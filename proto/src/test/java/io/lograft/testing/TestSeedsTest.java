@@ -38,6 +38,16 @@ final class TestSeedsTest {
     }
 
     @Test
+    void aTestThatNeedsManySeedsGetsThemInEveryRun() {
+        Properties quick = new Properties();
+        quick.putAll(Map.of("tests.quick", "true", "tests.first.seed", "70"));
+        assertThat(TestSeeds.atLeast(3, quick).toArray()).containsExactly(70, 71, 72);
+
+        quick.put("tests.seeds", "4");
+        assertThat(TestSeeds.atLeast(3, quick).toArray()).containsExactly(70, 71, 72, 73);
+    }
+
+    @Test
     void aMistypedSeedIsRefused() {
         assertThatThrownBy(() -> threeSeeds(Map.of("tests.seed", "4z"))).hasMessageContaining("4z");
     }
