@@ -20,8 +20,10 @@ import java.util.regex.Pattern;
  *
  * <ul>
  *   <li>No mark is ever wrong: a mark whose batches leave the log is deleted durably, before others take their offsets.
- *   <li>From the oldest mark on, every epoch has one. Only a power cut can take a mark, and only while the epoch's
- *       batches are unflushed or in the journal.
+ *   <li>From the newest mark that {@code leader-epoch-checkpoint} has on, every epoch has one. Only a power cut can take
+ *       such a mark, and only while the epoch's batches are unflushed or in the journal.
+ *   <li>Older marks are deleted without an fsync, so a power cut may bring back any of them. Recovery takes their epochs
+ *       from the checkpoint.
  *   <li>A new log has a mark with the epoch -1. So a log without marks was last written by version 0.6.0 or older,
  *       which deletes them as leftovers, or was moved from another log directory.
  * </ul>
@@ -88,7 +90,7 @@ final class EpochMarkFiles {
         if (wrong.isEmpty()) {
             return;
         }
-        if (wrong.size() == marks.size()) {
+        if (marks.stream().filter(isWrong.negate()).noneMatch(mark -> mark.epoch() >= right.epoch())) {
             createIfRoom(right);
         }
         for (EpochStart mark : wrong.reversed()) {

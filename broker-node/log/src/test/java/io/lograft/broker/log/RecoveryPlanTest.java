@@ -127,6 +127,30 @@ final class RecoveryPlanTest {
         assertThat(harness.log.lastEpoch()).isEqualTo(3);
     }
 
+    /** Marks are deleted without an fsync, so a power cut may bring back older ones without those after them. */
+    @Test
+    void aMarkThatHasComeBackDoesNotConfirmTheBatchesOfALaterEpoch() throws IOException {
+        harness.append(Batches.of(1_000, "value"), 4, 1_000);
+        harness.flush();
+        store.delete(FOLDER + "/00000000000000000005.3" + EpochMarkFiles.SUFFIX);
+        flipEpoch(5, 0);
+
+        assertThat(plan(0, 7)).anyMatch(sentence -> sentence.contains("offset 5 from 2 to 3"));
+    }
+
+    @Test
+    void aTruncationDoesNotLeaveAMarkThatHasComeBackAsTheNewest() throws IOException {
+        harness.append(Batches.of(1_000, "value"), 4, 1_000);
+        harness.flush();
+        harness.checkpoint(0);
+        store.delete(FOLDER + "/00000000000000000005.3" + EpochMarkFiles.SUFFIX);
+        killAndOpen();
+        harness.log.truncateTo(6, 1_000);
+        flipEpoch(5, 0);
+
+        assertThat(plan(0, 6)).anyMatch(sentence -> sentence.contains("offset 5 from 2 to 3"));
+    }
+
     @Test
     void anOutdatedHistoryOverrulesNoBatch() throws IOException {
         harness.flush();

@@ -8,6 +8,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,17 +18,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A log with a random life is stopped, and then one of its files gets one fault. It must be refused, or be a prefix of
  * what was written, with the true leader epochs and perhaps damaged ranges. An election compares the last epoch and the
- * end of such logs, and relies on that. {@code -Drecovery.lives=5000} tries more seeds.
+ * end of such logs, and relies on that.
  */
 final class RecoveryPrefixTest {
 
-    private static final int LIVES = Integer.getInteger("recovery.lives", TestSize.of(30, 500));
+    private static final int LIVES = TestSize.of(30, 500);
     private static final int FAULTS_PER_LIFE = 25;
     private static final String FOLDER = LogHarness.NAME.toString();
     private static final long NOW_MS = 1_000;
@@ -41,8 +43,17 @@ final class RecoveryPrefixTest {
     /** A batch as the log has written it. */
     private record Written(BatchHeader header, ByteBuffer bytes) {}
 
-    /** A change of one file. {@code epochOffset} is the offset of the batch whose leader epoch it hits, or -1. */
-    private record Fault(String description, long epochOffset) {}
+    /**
+     * A change of one file.
+     *
+     * @param epochOffset the offset of the batch whose leader epoch it hits, or -1
+     * @param newEpoch what that batch states then
+     */
+    private record Fault(String description, long epochOffset, int newEpoch) {
+        Fault(String description) {
+            this(description, -1, -1);
+        }
+    }
 
     private FaultyFileStore store;
     private Random random;
@@ -62,8 +73,9 @@ final class RecoveryPrefixTest {
     @ParameterizedTest
     @EnumSource
     @Tag("slow")
+    @Tag("seeded")
     void oneFaultLeavesATruePrefixOrARefusal(Stop stop) throws IOException {
-        for (int seed = 0; seed < LIVES; seed++) {
+        for (long seed : TestSeeds.atLeast(LIVES).toArray()) {
             live(seed, stop);
             String life = stop + ", seed " + seed;
             assertThat(recover(store.copy(), life).orElse(-1)).as(life).isGreaterThanOrEqualTo(keptEnd);
@@ -71,17 +83,8 @@ final class RecoveryPrefixTest {
             for (int i = 0; i < FAULTS_PER_LIFE; i++) {
                 FaultyFileStore damaged = store.copy();
                 Fault fault = damage(damaged);
-                if (hidesAnEpoch(fault)) {
-                    continue;
-                }
-                String what = life + ", " + fault.description();
-                OptionalLong end = recover(damaged, what);
-                refusals += end.isEmpty() ? 1 : 0;
-                cuts += end.orElse(keptEnd) < keptEnd ? 1 : 0;
-                if (fault.epochOffset() >= 0 && fault.epochOffset() < recoveryPoint) {
-                    assertThat(end.orElse(-1)).as(what).isGreaterThanOrEqualTo(keptEnd);
-                    assertThat(harness.log.damage().ranges()).as(what).isEmpty();
-                    rewrites++;
+                if (!leavesNoTrace(fault)) {
+                    check(damaged, fault, life);
                 }
             }
         }
@@ -90,21 +93,50 @@ final class RecoveryPrefixTest {
         assertThat(cuts > 0).isEqualTo(stop != Stop.CLEAN);
     }
 
-    /** The documented exception: a power cut has taken the mark of an unflushed batch, and the fault changes its epoch. */
-    private boolean hidesAnEpoch(Fault fault) throws IOException {
-        if (fault.epochOffset() < keptEnd) {
+    /** In this life, the power cut brings back the deleted marks of the epochs 0 and 5, but not that of epoch 6. */
+    @Test
+    void anEpochIsRewrittenAlthoughAPowerCutHasBroughtBackOnlySomeMarks() throws IOException {
+        live(522, Stop.POWER_CUT);
+        assertThat(EpochMarkFiles.among(store.list(FOLDER)))
+                .extracting(EpochStart::epoch)
+                .startsWith(0, 5, 7);
+        int thirdBatch = written.get(0).bytes().limit() + written.get(1).bytes().limit();
+
+        check(store, changeEpoch(store, FOLDER + "/00000000000000000000.log", thirdBatch, 23), "seed 522");
+
+        assertThat(rewrites).isOne();
+    }
+
+    private void check(FaultyFileStore damaged, Fault fault, String life) throws IOException {
+        String what = life + ", " + fault.description();
+        OptionalLong end = recover(damaged, what);
+        refusals += end.isEmpty() ? 1 : 0;
+        cuts += end.orElse(keptEnd) < keptEnd ? 1 : 0;
+        if (fault.epochOffset() >= 0 && fault.epochOffset() < recoveryPoint) {
+            assertThat(end.orElse(-1)).as(what).isGreaterThanOrEqualTo(keptEnd);
+            assertThat(harness.log.damage().ranges()).as(what).isEmpty();
+            rewrites++;
+        }
+    }
+
+    /**
+     * Returns true for the one fault that no recovery can detect. An epoch's first batch was never flushed, the power cut
+     * has taken its mark, and the batch now states its predecessor's epoch. A log without that leader has the same files.
+     */
+    private boolean leavesNoTrace(Fault fault) throws IOException {
+        List<BatchHeader> headers = written.stream().map(Written::header).toList();
+        int index = headers.stream().map(BatchHeader::baseOffset).toList().indexOf(fault.epochOffset());
+        if (index < 1 || fault.epochOffset() < keptEnd) {
             return false;
         }
-        List<EpochStart> marks = EpochMarkFiles.among(store.list(FOLDER));
-        return written.stream()
-                .map(Written::header)
-                .filter(batch -> batch.baseOffset() == fault.epochOffset())
-                .anyMatch(batch -> marks.stream().noneMatch(mark -> mark.epoch() == batch.leaderEpoch()));
+        int trueEpoch = headers.get(index).leaderEpoch();
+        return fault.newEpoch() == headers.get(index - 1).leaderEpoch()
+                && EpochMarkFiles.among(store.list(FOLDER)).stream().noneMatch(mark -> mark.epoch() == trueEpoch);
     }
 
     // ---- the life
 
-    private void live(int seed, Stop stop) throws IOException {
+    private void live(long seed, Stop stop) throws IOException {
         store = new FaultyFileStore();
         random = new Random(seed);
         written.clear();
@@ -203,34 +235,37 @@ final class RecoveryPrefixTest {
         if (kind == 5 || sizeBytes == 0) {
             disk.delete(path);
             disk.syncDirectory(AtomicFileIo.parent(path));
-            return new Fault(path + " deleted", -1);
+            return new Fault(path + " deleted");
         }
         int position = random.nextInt(sizeBytes);
         if (kind == 4) {
             disk.cut(path, position);
-            return new Fault(path + " cut to " + position, -1);
+            return new Fault(path + " cut to " + position);
         }
         if (kind < 2) {
-            return changeEpoch(disk, path, position);
+            // Mostly the new epoch is a plausible one.
+            return changeEpoch(disk, path, position, random.nextInt(random.nextInt(4) == 0 ? Integer.SIZE : 3));
         }
         disk.flipBit(path, position, random.nextInt(8));
-        return new Fault("a bit at position " + position + " of " + path, -1);
+        return new Fault("a bit at position " + position + " of " + path);
     }
 
-    /** Changes a bit in the leader epoch of the batch around a position. Mostly the new epoch is a plausible one. */
-    private Fault changeEpoch(FaultyFileStore disk, String path, int position) throws IOException {
+    /** Changes a bit in the leader epoch of the batch around a position. */
+    private static Fault changeEpoch(FaultyFileStore disk, String path, int position, int bit) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(AtomicFileIo.read(disk, path));
         int batchAt = 0;
         while (batchAt + BatchHeader.SIZE_BYTES <= bytes.limit()) {
             BatchHeader batch = BatchHeader.read(bytes, batchAt);
             if (batchAt + batch.sizeBytes() > position) {
-                int bit = random.nextInt(4) == 0 ? random.nextInt(Integer.SIZE) : random.nextInt(3);
                 disk.flipBit(path, batchAt + BatchHeader.LEADER_EPOCH_POSITION + 3 - bit / 8, bit % 8);
-                return new Fault("bit " + bit + " in the epoch of offset " + batch.baseOffset(), batch.baseOffset());
+                return new Fault(
+                        "bit " + bit + " in the epoch of offset " + batch.baseOffset(),
+                        batch.baseOffset(),
+                        batch.leaderEpoch() ^ (1 << bit));
             }
             batchAt += batch.sizeBytes();
         }
-        return new Fault("nothing", -1);
+        return new Fault("nothing");
     }
 
     // ---- the recovery

@@ -91,16 +91,18 @@ final class EpochPlanner {
     }
 
     /**
-     * Marks are deleted below the recovery point, but that falls back to a segment's start until its roll is flushed. A
-     * file that has the epoch of the oldest mark has all earlier epochs too.
+     * Returns the marks, ascending, with the file's entries in place of those that may have been deleted. Marks are deleted
+     * below the recovery point, but that falls back to a segment's start until its roll is flushed. And no fsync follows,
+     * so a power cut may bring back any of them. The newest mark that the file has is never among the deleted ones. A
+     * file that has a mark's epoch at its offset has all earlier epochs too (R2).
      */
     private static List<EpochStart> withDeletedMarks(List<EpochStart> found, EpochHistory file) {
-        if (found.isEmpty()
-                || file.epochAt(found.getFirst().startOffset())
-                        < found.getFirst().epoch()) {
-            return found;
-        }
-        return Stream.concat(file.truncatedTo(found.getFirst().startOffset()).starts().stream(), found.stream())
+        Stream<EpochStart> deleted = found.reversed().stream()
+                .filter(mark -> file.epochAt(mark.startOffset()) == mark.epoch())
+                .limit(1)
+                .flatMap(newest -> file.truncatedTo(newest.startOffset()).starts().stream());
+        return Stream.concat(deleted, found.stream())
+                .sorted(Comparator.comparingLong(EpochStart::startOffset).thenComparingInt(EpochStart::epoch))
                 .toList();
     }
 
@@ -122,7 +124,7 @@ final class EpochPlanner {
         boolean fitsSummary = summary == null
                 || summary.getKey() <= start
                 || summary.getValue().lastEpoch() == file.epochAt(summary.getKey() - 1);
-        boolean fitsMark = survey.files().epochMarks().reversed().stream()
+        boolean fitsMark = withDeletedMarks(survey.files().epochMarks(), file).reversed().stream()
                 .filter(mark -> mark.startOffset() < end)
                 .limit(1)
                 .allMatch(mark -> mark.epoch() == last);
