@@ -4,6 +4,9 @@ import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.EpochRun;
 import io.lograft.broker.log.SegmentDamage;
 import io.lograft.broker.log.SegmentSurvey;
+import io.lograft.broker.log.recovery.EpochCase.Stated;
+import io.lograft.broker.log.recovery.EpochCase.Successor;
+import io.lograft.broker.log.recovery.EpochCase.Witness;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.model.EpochStart;
@@ -29,8 +32,8 @@ import java.util.stream.Stream;
  *   <li>Where neither the file nor a mark tells an epoch, the batches decide, and their epochs only must not fall.
  * </ul>
  *
- * <p>Any other batch is doubtful. The log ends before it, and is refused if the batch was durable. It is also refused if
- * damage hides where an epoch begins.
+ * <p>{@link EpochCase} lists the cases of the last two rules. Any other batch is doubtful. The log ends before it, and is
+ * refused if the batch was durable. It is also refused if damage hides where an epoch begins.
  */
 final class EpochPlanner {
 
@@ -208,28 +211,45 @@ final class EpochPlanner {
      */
     private OptionalInt epochOf(Part part, EpochRun next) {
         EpochRun run = part.run();
-        int stated = run.epoch();
         long offset = run.nextOffset() - 1;
-        // An outdated file may also be a sign of a deleted mark. A missing or damaged one is not.
-        boolean isMarked = (offset >= recoveryPoint || survey.files().history().isEmpty())
-                && !marks.isEmpty()
-                && marks.getFirst().startOffset() <= offset;
-        int expected =
-                Math.max(history.lastEpoch(), isMarked ? told.floorEntry(offset).getValue() : -1);
-        boolean isSingle = run.batchCount() == 1;
+        Witness witness = witnessOf(run.epoch(), offset);
+        int expected = Math.max(
+                history.lastEpoch(),
+                witness == Witness.NONE ? -1 : told.floorEntry(offset).getValue());
+        EpochCase found = EpochCase.of(statedAgainst(run, expected), witness, successorOf(run, next, expected));
 
-        boolean fallsBack = isSingle && next != null && next.epoch() < stated && next.epoch() >= expected;
-        boolean mayRise = isMarked ? stated == file.epochAt(offset) : !fallsBack;
-        if (stated == expected || (stated > expected && mayRise)) {
-            return OptionalInt.of(stated);
+        OptionalInt rewritten = run.batchCount() == 1 && expected >= 0 ? OptionalInt.of(expected) : OptionalInt.empty();
+        return switch (found.verdict(purpose)) {
+            case KEEP -> OptionalInt.of(run.epoch());
+            case DOUBT -> OptionalInt.empty();
+            case REWRITE -> rewritten;
+            case REWRITE_IF_DURABLE -> wasDurable(part) ? rewritten : OptionalInt.empty();
+            case REWRITE_OR_KEEP -> OptionalInt.of(rewritten.orElse(run.epoch()));
+        };
+    }
+
+    private Witness witnessOf(int statedEpoch, long offset) {
+        // An outdated file may also be a sign of a deleted mark. A missing or damaged one is not.
+        boolean areMarksTrusted =
+                offset >= recoveryPoint || survey.files().history().isEmpty();
+        if (!areMarksTrusted || marks.isEmpty() || marks.getFirst().startOffset() > offset) {
+            return Witness.NONE;
         }
-        boolean isImpossible = stated < expected || (next != null && next.epoch() < stated);
-        boolean isOverruled = isMarked && isImpossible && wasDurable(part);
-        boolean isRepair = purpose == RecoveryPlanner.Purpose.REPAIR;
-        if (isSingle && expected >= 0 && (isOverruled || isRepair)) {
-            return OptionalInt.of(expected);
+        return statedEpoch == file.epochAt(offset) ? Witness.CHECKPOINT : Witness.MARKS;
+    }
+
+    private static Stated statedAgainst(EpochRun run, int expected) {
+        if (run.epoch() == expected) {
+            return Stated.EXPECTED;
         }
-        return isRepair && stated > expected && !fallsBack ? OptionalInt.of(stated) : OptionalInt.empty();
+        return run.epoch() < expected ? Stated.LOWER : Stated.HIGHER;
+    }
+
+    private static Successor successorOf(EpochRun run, EpochRun next, int expected) {
+        if (next == null || next.epoch() >= run.epoch()) {
+            return Successor.FITS;
+        }
+        return run.batchCount() == 1 && next.epoch() >= expected ? Successor.RETURNS : Successor.FALLS;
     }
 
     /** Adds these batches to the history. Returns false if the damage before them hides where an epoch begins. */
