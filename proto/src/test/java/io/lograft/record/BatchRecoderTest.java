@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.testing.TestSeeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,9 +18,10 @@ class BatchRecoderTest {
     @ParameterizedTest
     @EnumSource
     @Tag("slow")
+    @Tag("seeded")
     void everyCodecBecomesEveryOtherAndKafkaReadsTheSame(Compression to) {
         for (Compression from : Compression.values()) {
-            for (long seed = 0; seed < 10; seed++) {
+            for (long seed : TestSeeds.of(10).toArray()) {
                 SampleBatch sample = SampleBatch.random(from, seed);
                 byte[] before = sample.build();
                 ByteBuffer shifted =

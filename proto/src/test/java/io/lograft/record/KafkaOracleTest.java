@@ -2,11 +2,13 @@ package io.lograft.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,8 +20,9 @@ class KafkaOracleTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void kafkaReadsWhatWeWrite(Compression codec) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             SampleBatch sample = SampleBatch.random(codec, seed);
             MutableRecordBatch batch = KafkaOracle.read(sample.build());
 
@@ -30,8 +33,9 @@ class KafkaOracleTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void weReadWhatKafkaWrites(Compression codec) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             SampleBatch sample = SampleBatch.random(codec, seed);
             byte[] bytes = KafkaOracle.build(sample);
             RecordBatch batch = RecordBatch.of(bytes);
@@ -46,8 +50,9 @@ class KafkaOracleTest {
     }
 
     @Test
+    @Tag("seeded")
     void uncompressedBatchesAreEqualByteForByte() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             SampleBatch sample = SampleBatch.random(Compression.NONE, seed);
             assertThat(sample.build()).as("seed %d", seed).isEqualTo(KafkaOracle.build(sample));
         }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.model.ErrorCode;
 import io.lograft.record.legacy.LegacyConverter;
+import io.lograft.testing.TestSeeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,8 +62,9 @@ class LegacyConverterTest {
 
     @ParameterizedTest
     @CsvSource({"0", "1"})
+    @Tag("seeded")
     void kafkaReadsTheSameInWhatWasConverted(byte magic) {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed : TestSeeds.of(20).toArray()) {
             byte[] old = log(magic, seed);
             LegacyConverter.Converted converted = new LegacyConverter(BATCH_BYTES, 7).convert(ByteBuffer.wrap(old));
 

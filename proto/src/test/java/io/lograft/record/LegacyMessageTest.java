@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,8 +53,9 @@ class LegacyMessageTest {
 
     @ParameterizedTest
     @CsvSource({"0,NONE", "0,GZIP", "0,SNAPPY", "0,LZ4", "1,NONE", "1,GZIP", "1,SNAPPY", "1,LZ4"})
+    @Tag("seeded")
     void weReadWhatKafkaWrites(byte magic, Compression codec) {
-        for (long seed = 0; seed < 60; seed++) {
+        for (long seed : TestSeeds.of(60).toArray()) {
             SampleBatch sample = sample(codec, seed);
             byte[] bytes = KafkaOracle.build(sample, magic);
             LegacyCursor cursor = LegacyCursor.over(ByteBuffer.wrap(bytes), BOUND);

@@ -3,6 +3,7 @@ package io.lograft.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.testing.TestSeeds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -42,8 +43,9 @@ class RecordLayoutScannerTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void allThatTheFormatAllowsPasses(Compression codec) {
-        for (long seed = 0; seed < 60; seed++) {
+        for (long seed : TestSeeds.of(60).toArray()) {
             byte[] bytes = SampleBatch.random(codec, seed).build();
             ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length).put(0, bytes);
             for (RecordBatch batch : List.of(RecordBatch.of(bytes), RecordBatch.at(direct, 0))) {

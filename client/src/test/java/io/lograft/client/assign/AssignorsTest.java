@@ -3,6 +3,7 @@ package io.lograft.client.assign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The assignors give what Kafka's own give, on many random groups through several generations each. */
+@Tag("seeded")
 class AssignorsTest {
-    private static final int GROUPS = Integer.getInteger("assign.groups", TestSize.of(200, 1_000));
+    private static final int GROUPS = TestSize.of(200, 1_000);
     private static final int GENERATIONS = 6;
 
     /** Members join again until nobody loses anything any more; then everything is assigned, and stays. */
@@ -23,7 +25,7 @@ class AssignorsTest {
     @ValueSource(booleans = {true, false})
     void cooperativeStickyComesToRestWithEverythingAssigned(boolean isEqual) {
         Assignor assignor = new CooperativeStickyAssignor();
-        for (int seed = 0; seed < GROUPS; seed++) {
+        for (long seed : TestSeeds.of(GROUPS).toArray()) {
             RandomGroup group = new RandomGroup(seed, isEqual);
             group.own(assignor.assign(group.partitionCounts, group.members), 1);
             group.change();
@@ -92,7 +94,8 @@ class AssignorsTest {
                 org.apache.kafka.clients.consumer.CooperativeStickyAssignor::new,
                 isEqual);
 
-        assertThat(wrongOnes).isLessThanOrEqualTo(isEqual ? 0 : GROUPS * GENERATIONS / 50);
+        assertThat((long) wrongOnes)
+                .isLessThanOrEqualTo(isEqual ? 0 : TestSeeds.atLeast(GROUPS).count() * GENERATIONS / 50);
     }
 
     /**
@@ -102,7 +105,7 @@ class AssignorsTest {
     private static int compare(Assignor ours, Supplier<AbstractPartitionAssignor> kafkas, boolean isEqual) {
         assertThat(ours.name()).isEqualTo(kafkas.get().name());
         int wrongOnes = 0;
-        for (int seed = 0; seed < GROUPS; seed++) {
+        for (long seed : TestSeeds.atLeast(GROUPS).toArray()) {
             RandomGroup group = new RandomGroup(seed, isEqual);
             Map<String, List<TopicPartition>> former = Map.of();
             for (int generation = 1; generation <= GENERATIONS; generation++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -13,9 +14,11 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bytes are those that Kafka's client writes and reads. */
+@Tag("seeded")
 class ConsumerProtocolTest {
     private static final int GROUPS = 300;
 
@@ -121,11 +124,11 @@ class ConsumerProtocolTest {
     }
 
     private static void forEachMember(BiConsumer<MemberSubscription, List<TopicPartition>> test) {
-        for (int seed = 0; seed < GROUPS; seed++) {
+        for (long seed : TestSeeds.of(GROUPS).toArray()) {
             RandomGroup group = new RandomGroup(seed, false);
             Map<String, List<TopicPartition>> assignment =
                     new RangeAssignor().assign(group.partitionCounts, group.members);
-            group.own(assignment, seed % 5);
+            group.own(assignment, Math.floorMod(seed, 5));
             group.members.forEach((id, member) -> test.accept(member, assignment.get(id)));
         }
     }

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("operations")
 @Tag("long")
+@Tag("seeded")
 class MovingReplicasTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
     private static final int ROUNDS = Integer.getInteger("moves.rounds", 8);

@@ -44,17 +44,20 @@ final class ClassNamesTest {
         return classes;
     }
 
-    static List<Path> mainSources() throws IOException {
-        List<Path> roots;
+    /** Returns this folder of each module that has it. */
+    static List<Path> sourceRoots(String folder) throws IOException {
         try (Stream<Path> top = Files.list(Shell.ROOT);
                 Stream<Path> broker = Files.list(Shell.ROOT.resolve("broker-node"))) {
-            roots = Stream.concat(top, broker)
-                    .map(module -> module.resolve("src/main/java"))
+            return Stream.concat(top, broker)
+                    .map(module -> module.resolve(folder))
                     .filter(Files::isDirectory)
                     .toList();
         }
+    }
+
+    static List<Path> mainSources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (Path root : roots) {
+        for (Path root : sourceRoots("src/main/java")) {
             try (Stream<Path> files = Files.walk(root)) {
                 files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("package-info.java"))
                         .forEach(sources::add);

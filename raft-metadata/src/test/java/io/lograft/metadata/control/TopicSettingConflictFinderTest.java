@@ -10,6 +10,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import io.lograft.testing.TestSeeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class TopicSettingConflictFinderTest {
@@ -26,10 +28,11 @@ final class TopicSettingConflictFinderTest {
 
     /** The quorum alone accepts most of these orders, because it sees only the topic's own setting. */
     @Test
+    @Tag("seeded")
     void noOrderOfAcceptedChangesCompactsATier() {
         int refusedCount = 0;
         int acceptedCount = 0;
-        for (int seed = 0; seed < 200; seed++) {
+        for (long seed : TestSeeds.atLeast(200).toArray()) {
             Random random = new Random(seed);
             String inFile = POLICIES.get(random.nextInt(2));
             TopicSettingConflictFinder conflicts = new TopicSettingConflictFinder(setting -> Optional.of(inFile));

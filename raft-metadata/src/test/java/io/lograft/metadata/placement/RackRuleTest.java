@@ -11,6 +11,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -32,43 +33,58 @@ import org.junit.jupiter.api.Test;
  */
 class RackRuleTest {
     private static final int SEEDS = 200;
+    /** The number of clusters whose placement was recorded. */
+    private static final int RELEASED_CLUSTERS = 200;
 
     @Test
     @Tag("slow")
-    void newPartitionsAndTheirMissingReplicasKeepTheRuleAndArePlacedAsInReleasedVersions() {
-        List<List<Integer>> all = new ArrayList<>();
-        for (int seed = 0; seed < SEEDS; seed++) {
-            Random random = new Random(seed);
-            SortedMap<Integer, String> racks = racks(random);
-            MetadataWorld world = world(racks);
-            create(world, "whole", 1 + random.nextInt(12), 1 + random.nextInt(racks.size()), random.nextLong());
-            int[] down = racks.keySet().stream()
-                    .filter(id -> id > 1)
-                    .mapToInt(id -> id)
-                    .toArray();
-            world.fence(down);
-            create(world, "short", 1 + random.nextInt(12), 0, random.nextLong());
-            for (int id : down) {
-                world.start(id);
-            }
-            world.submit(new MetadataCommand.AddMissingReplicas());
+    @Tag("seeded")
+    void newPartitionsAndTheirMissingReplicasKeepTheRule() {
+        TestSeeds.of(SEEDS).stream().forEach(RackRuleTest::placeAndCheck);
+    }
 
-            assertThat(placed(world, "short")).allMatch(replicas -> replicas.size() == 3);
-            for (String topic : List.of("whole", "short")) {
-                for (List<Integer> replicas : placed(world, topic)) {
-                    checkRule(seed, racks, replicas, replicas);
-                    all.add(replicas);
-                }
-            }
+    @Test
+    @Tag("slow")
+    void replicasArePlacedAsInReleasedVersions() {
+        List<List<Integer>> all = new ArrayList<>();
+        for (int cluster = 0; cluster < RELEASED_CLUSTERS; cluster++) {
+            all.addAll(placeAndCheck(cluster));
         }
         assertThat(all.hashCode())
                 .as("version 0.2.0 gives this, and a voter that replays its log must place every replica as it did")
                 .isEqualTo(1_682_287_487);
     }
 
+    /** Returns the replicas of each partition of two topics, of which one was created while brokers were down. */
+    private static List<List<Integer>> placeAndCheck(long seed) {
+        List<List<Integer>> all = new ArrayList<>();
+        Random random = new Random(seed);
+        SortedMap<Integer, String> racks = racks(random);
+        MetadataWorld world = world(racks);
+        create(world, "whole", 1 + random.nextInt(12), 1 + random.nextInt(racks.size()), random.nextLong());
+        int[] down =
+                racks.keySet().stream().filter(id -> id > 1).mapToInt(id -> id).toArray();
+        world.fence(down);
+        create(world, "short", 1 + random.nextInt(12), 0, random.nextLong());
+        for (int id : down) {
+            world.start(id);
+        }
+        world.submit(new MetadataCommand.AddMissingReplicas());
+
+        assertThat(placed(world, "short")).allMatch(replicas -> replicas.size() == 3);
+        for (String topic : List.of("whole", "short")) {
+            for (List<Integer> replicas : placed(world, topic)) {
+                checkRule(seed, racks, replicas, replicas);
+                all.add(replicas);
+            }
+        }
+        return all;
+    }
+
     @Test
+    @Tag("seeded")
     void thePlanOfAReassignmentKeepsTheRule() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             Random random = new Random(seed);
             SortedMap<Integer, String> racks = racks(random);
             SortedMap<TopicPartition, List<Integer>> current = assignment(racks, random);
@@ -86,7 +102,7 @@ class RackRuleTest {
     }
 
     private static void checkSpread(
-            int seed,
+            long seed,
             SortedMap<TopicPartition, List<Integer>> current,
             SortedMap<Integer, String> racks,
             Integer replication) {
@@ -105,7 +121,7 @@ class RackRuleTest {
     }
 
     /** None of the placed replicas would share its rack with fewer of the others on a broker that is free. */
-    private static void checkRule(int seed, Map<Integer, String> racks, List<Integer> replicas, List<Integer> placed) {
+    private static void checkRule(long seed, Map<Integer, String> racks, List<Integer> replicas, List<Integer> placed) {
         assertThat(racks.keySet()).containsAll(Set.of(replicas.toArray(Integer[]::new)));
         for (int replica : placed) {
             List<String> others = replicas.stream()

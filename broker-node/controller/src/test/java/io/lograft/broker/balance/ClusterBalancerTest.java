@@ -19,6 +19,7 @@ import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -293,8 +294,9 @@ final class ClusterBalancerTest {
     }
 
     @Test
+    @Tag("seeded")
     void aReplacementEndsWhateverStepsAreLostAndHoweverOftenTheControllerChanges() {
-        for (int seed = 0; seed < 20; seed++) {
+        for (long seed : TestSeeds.of(20).toArray()) {
             SimulatedCluster cluster = new SimulatedCluster("----", BalanceMistake.NONE, seed);
             cluster.mode(Mode.OFF);
             cluster.voters.addAll(ids(1, 2, 3));
@@ -367,8 +369,9 @@ final class ClusterBalancerTest {
 
     @Test
     @Tag("slow")
+    @Tag("seeded")
     void aRebalanceSpreadsAnyClusterOverItsRacksAndReleasesWhatItMoves() {
-        for (int seed = 0; seed < 30; seed++) {
+        for (long seed : TestSeeds.of(30).toArray()) {
             Random random = new Random(seed);
             SimulatedCluster cluster = new SimulatedCluster("aaabbc", BalanceMistake.NONE, seed);
             cluster.mode(Mode.OFF);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.console.RecordSearchWindows.Direction;
 import io.lograft.broker.console.RecordSearchWindows.Range;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,8 +21,9 @@ final class RecordSearchWindowsTest {
     /** The logs have gaps, the partitions answer in any order, and each step runs out of time after a few records. */
     @ParameterizedTest
     @EnumSource(Direction.class)
+    @Tag("seeded")
     void stepsFindEachHitOnce(Direction direction) {
-        for (int seed = 0; seed < 200; seed++) {
+        for (long seed : TestSeeds.of(200).toArray()) {
             Random random = new Random(seed);
             Map<Integer, NavigableSet<Long>> logs = new TreeMap<>();
             Map<Integer, Range> ranges = new TreeMap<>();

@@ -9,6 +9,7 @@ import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.record.BatchHeader;
+import io.lograft.testing.TestSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,9 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Readers of a log's files that share one {@link SegmentReadCache}. */
 final class CachedReadTest {
@@ -194,10 +197,15 @@ final class CachedReadTest {
         assertThat(read(log, 0, ALL)).isEqualTo(sound).isEqualTo(uncached(log, 0, ALL));
     }
 
+    static LongStream seeds() {
+        return TestSeeds.of(4).stream();
+    }
+
     /** Some answers stay unsent for a while, as those of slow consumers do. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
-    void everyAnswerIsThatOfTheFileAndStaysSoUntilItsLoanEnds(int seed) throws IOException {
+    @MethodSource("seeds")
+    @Tag("seeded")
+    void everyAnswerIsThatOfTheFileAndStaysSoUntilItsLoanEnds(long seed) throws IOException {
         record Unsent(SegmentReadCache.Loan loan, LogReadResult.Batches batches, ByteBuffer expected) {}
         Random random = new Random(seed);
         LogHarness harness = LogHarness.created(store, Compactions.compacted(NO_TAIL.withSegmentBytes(2048), 0));

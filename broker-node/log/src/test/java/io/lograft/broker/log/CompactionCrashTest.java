@@ -119,6 +119,7 @@ final class CompactionCrashTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
+    @Tag("seeded")
     void leavesOldOrNewSegmentsWhereverThePowerGoes(Loss loss) throws IOException {
         TestSeeds seeds = loss == Loss.SOME ? TestSeeds.of(1) : new TestSeeds(TestSeeds.one(), 1);
         for (long seed : seeds.toArray()) {

@@ -89,8 +89,9 @@ final class CompactionOracleTest {
     }
 
     @Test
+    @Tag("seeded")
     void leavesTheSameRecordsAsKafkasCleaner() throws Exception {
-        LogHarness harness = written(new Random(TestSeeds.isReplay() ? TestSeeds.one() : 6));
+        LogHarness harness = written(new Random(TestSeeds.one()));
         harness.closeCleanly(0);
         Path theirs = root.resolve("theirs").resolve(LogHarness.NAME.toString());
         Files.createDirectories(theirs);

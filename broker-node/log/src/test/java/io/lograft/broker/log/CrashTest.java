@@ -7,6 +7,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
+import io.lograft.testing.TestSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,8 +132,9 @@ final class CrashTest {
     @ParameterizedTest
     @EnumSource(Loss.class)
     @Tag("slow")
+    @Tag("seeded")
     void everythingFlushedSurvivesAPowerCutAnywhere(Loss loss) throws IOException {
-        for (int seed = 0; seed < (loss == Loss.SOME ? SEEDS : 1); seed++) {
+        for (long seed : TestSeeds.of(loss == Loss.SOME ? SEEDS : 1).toArray()) {
             int at = 1;
             while (!isOverAfterCut(at, loss, seed)) {
                 at++;
@@ -141,7 +143,7 @@ final class CrashTest {
         }
     }
 
-    private static boolean isOverAfterCut(int at, Loss loss, int seed) throws IOException {
+    private static boolean isOverAfterCut(int at, Loss loss, long seed) throws IOException {
         FaultyFileStore store = new FaultyFileStore();
         store.failAt(at, Fault.POWER_CUT);
         Life life = new Life(store);

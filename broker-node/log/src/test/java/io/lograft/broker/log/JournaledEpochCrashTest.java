@@ -8,9 +8,11 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -27,8 +29,9 @@ final class JournaledEpochCrashTest {
 
     @ParameterizedTest
     @EnumSource(Departure.class)
+    @Tag("seeded")
     void theFlushedBatchesStay(Departure departure) throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             boolean isOver = false;
             for (int at = 1; !isOver; at++) {
                 FaultyFileStore store = new FaultyFileStore();

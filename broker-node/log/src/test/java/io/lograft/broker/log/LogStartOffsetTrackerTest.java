@@ -9,6 +9,7 @@ import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -375,9 +376,10 @@ final class LogStartOffsetTrackerTest {
     @ParameterizedTest
     @EnumSource(Loss.class)
     @Tag("slow")
+    @Tag("seeded")
     void aPowerCutWhileItTakesTheBatchLeavesTheStartWhereItIs(Loss loss) throws IOException {
         List<ProducerStates.Entry> known = List.of(new ProducerStates.Entry(7, (short) 1, 3, 5, 1, 900));
-        for (int seed = 0; seed < (loss == Loss.SOME ? 30 : 1); seed++) {
+        for (long seed : TestSeeds.of(loss == Loss.SOME ? 30 : 1).toArray()) {
             boolean isOver = false;
             for (int at = 1; !isOver; at++) {
                 FaultyFileStore disk = new FaultyFileStore();

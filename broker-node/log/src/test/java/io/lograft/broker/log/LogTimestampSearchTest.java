@@ -10,15 +10,17 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Searches by time against a scan of all records, over random histories with times in any order. */
 @Tag("slow")
@@ -32,8 +34,13 @@ final class LogTimestampSearchTest {
     private Random random;
     private long clockMs = FIRST_MS;
 
+    static LongStream seeds() {
+        return TestSeeds.of(12).stream();
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @MethodSource("seeds")
+    @Tag("seeded")
     void findsWhatAScanFinds(long seed) throws IOException {
         random = new Random(seed);
         LogConfig config = seed % 4 == 0

@@ -5,15 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
+import io.lograft.testing.TestSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The log against a list of batches: random appends, truncations, flushes, raised starts and restarts of all kinds. */
 final class PartitionLogModelTest {
@@ -27,15 +29,21 @@ final class PartitionLogModelTest {
     private long nowMs = 1_000_000;
     private long committed;
 
+    static LongStream seeds() {
+        return TestSeeds.of(20).stream();
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @MethodSource("seeds")
     @Tag("slow")
+    @Tag("seeded")
     void behavesAsAList(long seed) throws IOException {
         Random random = new Random(seed);
         LogHarness harness = LogHarness.created(store, LogHarness.SMALL);
         for (int step = 0; step < STEPS; step++) {
             nowMs += random.nextInt(50);
             step(harness, random);
+            forgetDeletedSegments(harness);
             check(harness, random);
         }
         harness.closeCleanly(committed);
@@ -114,7 +122,12 @@ final class PartitionLogModelTest {
         for (var segment : harness.log.takeDiscarded()) {
             segment.run();
         }
+    }
+
+    /** A segment below the log start may leave at a later step, for example when the log is opened again. */
+    private void forgetDeletedSegments(LogHarness harness) {
         long base = harness.log.segments().getFirst().baseOffset();
+        assertThat(base).isLessThanOrEqualTo(logStart);
         while (!model.isEmpty() && header(0).nextOffset() <= base) {
             model.removeFirst();
         }

@@ -8,6 +8,7 @@ import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -27,8 +28,9 @@ final class StartOverTest {
     @ParameterizedTest
     @CsvSource({"ALL, 0", "ALL, 25", "ALL, 500", "NONE, 25", "SOME, 0", "SOME, 25", "SOME, 500"})
     @Tag("slow")
+    @Tag("seeded")
     void aPowerCutLeavesTheOldLogOrTheNewStart(Loss loss, long target) throws IOException {
-        for (int seed = 0; seed < (loss == Loss.SOME ? SEEDS : 1); seed++) {
+        for (long seed : TestSeeds.of(loss == Loss.SOME ? SEEDS : 1).toArray()) {
             int at = 1;
             int begun = 0;
             while (true) {
@@ -71,8 +73,9 @@ final class StartOverTest {
     /** Segments that had left the log before it started over at a lower offset must not take the new ones along. */
     @ParameterizedTest
     @CsvSource({"0", "3", "500"})
+    @Tag("seeded")
     void batchesFlushedAfterStartingOverSurviveACrash(long target) throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
             FaultyFileStore disk = new FaultyFileStore();
             LogHarness harness = filled(disk);
             harness.log.startOver(target, 0, List.of());

@@ -11,6 +11,7 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,8 +33,9 @@ class MirrorPartitionCoreTest {
     private final ModelCopy copy = new ModelCopy(source);
 
     @Test
+    @Tag("seeded")
     void eachOffsetHasTheSourcesRecordWhateverFailsOnEitherSide() {
-        for (int seed = 0; seed < TestSize.of(30, 1_000); seed++) {
+        for (long seed : TestSeeds.of(TestSize.of(30, 1_000)).toArray()) {
             Random random = new Random(seed);
             ModelSource written = new ModelSource(random.nextBoolean() ? 0 : 5_000_000_000L);
             ModelCopy copied = new ModelCopy(written);

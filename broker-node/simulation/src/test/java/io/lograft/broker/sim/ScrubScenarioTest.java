@@ -16,6 +16,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.util.HashSet;
 import java.util.List;
@@ -142,9 +143,10 @@ class ScrubScenarioTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
     @Tag("slow")
+    @Tag("seeded")
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
         int scrubbedRuns = 0;
-        for (long seed = 1; seed <= TestSize.of(2, 6); seed++) {
+        for (long seed : TestSeeds.atLeast(TestSize.of(2, 6)).toArray()) {
             cluster = new SimCluster(seed, workload, Mutation.NONE, false);
             cluster.scrub(FAST);
             Set<RepairService> services = new HashSet<>();

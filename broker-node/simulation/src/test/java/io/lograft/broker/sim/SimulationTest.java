@@ -96,13 +96,17 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("seeded")
     void uploadsAreCommittedTheSameWayEveryTime() {
         // The faults of some seeds leave little time for uploads.
         long commits = 0;
-        for (long seed = 3; seed < 13 && commits <= 20; seed++) {
+        for (long seed : TestSeeds.atLeast(10).toArray()) {
             SimCluster cluster = new SimCluster(seed, SimWorkload.TIERED, Mutation.NONE, false);
             assertThat(cluster.run()).isEqualTo(new SimCluster(seed, SimWorkload.TIERED, Mutation.NONE, true).run());
             commits += cluster.tiering().orElseThrow().checker().commits();
+            if (commits > 20) {
+                break;
+            }
         }
         assertThat(commits).isGreaterThan(20);
     }
@@ -137,9 +141,10 @@ class SimulationTest {
 
     @Test
     @Tag("slow")
+    @Tag("seeded")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
-        for (long seed = 1; seed <= TestSize.of(2, 8); seed++) {
+        for (long seed : TestSeeds.of(TestSize.of(2, 8)).toArray()) {
             assertThat(new SimCluster(seed, Mutation.NONE, false).run())
                     .isEqualTo(new SimCluster(seed, Mutation.NONE, true).run());
         }
@@ -157,15 +162,19 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("seeded")
     void compactionRemovesValuesAndTombstonesTheSameWayEveryTime() {
         // The faults of some seeds leave no time for a tombstone to expire.
         long removedValues = 0;
         long removedTombstones = 0;
-        for (long seed = 1; seed <= 10 && removedTombstones == 0; seed++) {
+        for (long seed : TestSeeds.atLeast(10).toArray()) {
             SimCluster cluster = new SimCluster(seed, SimWorkload.COMPACTED, Mutation.NONE, false);
             assertThat(cluster.run()).isEqualTo(new SimCluster(seed, SimWorkload.COMPACTED, Mutation.NONE, true).run());
             removedValues += cluster.compactions().removedValues();
             removedTombstones += cluster.compactions().removedTombstones();
+            if (removedTombstones > 0) {
+                break;
+            }
         }
         assertThat(removedValues).isPositive();
         assertThat(removedTombstones).isPositive();

@@ -3,6 +3,7 @@ package io.lograft.broker.sim;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.model.BrokerId;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -12,19 +13,21 @@ import org.junit.jupiter.api.Test;
 /** The run has no fault, so {@link NeedlessCureChecker} fails it on any verdict. */
 @Tag("simulation")
 class ThrottledReassignmentScenarioTest {
-    private static final long FIRST_SEED = 11;
-
     private SimCluster cluster;
 
     /**
-     * The log is so small that the first message brings the new replica to its end. Then the throttle is used up. With
-     * some seeds, a write arrives before the replica has joined the ISR.
+     * The log is so small that the first message brings the new replica to its end. Then the throttle is used up.
      */
     @Test
+    @Tag("seeded")
     void aTargetThatCaughtUpOnceAndWaitsForItsThrottleIsNotSick() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + TestSize.of(1, 24); seed++) {
-            run(seed);
-        }
+        TestSeeds.of(TestSize.of(1, 24)).stream().forEach(this::run);
+    }
+
+    /** With this seed, a write arrives before the replica has joined the ISR. */
+    @Test
+    void aTargetThatAWriteOvertakesBeforeItJoinsIsNotSick() {
+        run(11);
     }
 
     private void run(long seed) {

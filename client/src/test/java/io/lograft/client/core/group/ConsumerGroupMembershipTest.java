@@ -19,6 +19,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -243,8 +244,9 @@ class ConsumerGroupMembershipTest {
      */
     @Test
     @Tag("slow")
+    @Tag("seeded")
     void randomRebalancesEndWithEveryPartitionReadOnce() {
-        for (long seed = 1; seed <= 300; seed++) {
+        for (long seed : TestSeeds.of(300).toArray()) {
             new Rebalances(seed).run();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.testing.TestSeeds;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,8 +39,9 @@ class AssignorPropertiesTest {
     }
 
     @Test
+    @Tag("seeded")
     void everyPartitionGoesToOneWhoReadsIt() {
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (long seed : TestSeeds.of(ROUNDS).toArray()) {
             AssignorInput input = any(new Random(seed));
             for (CoordinatorAssignor assignor : CoordinatorAssignor.ALL) {
                 SortedMap<String, SortedSet<PartitionId>> assigned = assignor.assign(input);
@@ -62,8 +65,9 @@ class AssignorPropertiesTest {
     }
 
     @Test
+    @Tag("seeded")
     void uniformIsEvenWithinOneAndMovesOnlyWhatThatNeeds() {
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (long seed : TestSeeds.of(ROUNDS).toArray()) {
             Random random = new Random(seed);
             SortedMap<TopicId, Integer> counts = Inputs.topics(random, 5, 12);
             AssignorInput input = Inputs.withRandomHoldings(random, Inputs.equal(1 + random.nextInt(9), counts));
@@ -112,8 +116,9 @@ class AssignorPropertiesTest {
     }
 
     @Test
+    @Tag("seeded")
     void uniformIsStableAndMovesLittleWhenMembersComeAndGo() {
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (long seed : TestSeeds.of(ROUNDS).toArray()) {
             Random random = new Random(seed);
             SortedMap<TopicId, Integer> counts = Inputs.topics(random, 5, 12);
             int members = 2 + random.nextInt(8);
@@ -137,8 +142,9 @@ class AssignorPropertiesTest {
     }
 
     @Test
+    @Tag("seeded")
     void uniformIsAsEvenAsSubscriptionsAllow() {
-        for (int seed = 0; seed < 400; seed++) {
+        for (long seed : TestSeeds.of(400).toArray()) {
             Random random = new Random(seed);
             AssignorInput input = Inputs.mixed(random, 2 + random.nextInt(3), Inputs.topics(random, 3, 2));
             SortedMap<String, SortedSet<PartitionId>> assigned =
@@ -189,8 +195,9 @@ class AssignorPropertiesTest {
     }
 
     @Test
+    @Tag("seeded")
     void uniformMovesNothingOfASettledMixedGroup() {
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (long seed : TestSeeds.of(ROUNDS).toArray()) {
             Random random = new Random(seed);
             AssignorInput input = Inputs.mixed(random, 1 + random.nextInt(8), Inputs.topics(random, 6, 12));
             SortedMap<String, SortedSet<PartitionId>> assigned = uniform.assign(input);
@@ -201,10 +208,11 @@ class AssignorPropertiesTest {
     }
 
     @Test
+    @Tag("seeded")
     void rangeIsKafkas() {
         CoordinatorAssignor range = new CoordinatorRangeAssignor();
         var kafkas = new org.apache.kafka.clients.consumer.RangeAssignor();
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (long seed : TestSeeds.of(ROUNDS).toArray()) {
             AssignorInput input = any(new Random(seed));
             Map<String, Integer> counts = new HashMap<>();
             input.partitionCounts().forEach((topic, count) -> counts.put(topic.toString(), count));

@@ -14,6 +14,7 @@ import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
+import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class KeyOrderTest {
@@ -225,8 +227,9 @@ final class KeyOrderTest {
     }
 
     @Test
+    @Tag("seeded")
     void keysKeepTheirOrderAmongFailuresFailoversAndLittleMemory() {
-        for (int seed = 0; seed < TestSize.of(8, 200); seed++) {
+        for (long seed : TestSeeds.of(TestSize.of(8, 200)).toArray()) {
             runRandomly(new Random(seed));
         }
     }

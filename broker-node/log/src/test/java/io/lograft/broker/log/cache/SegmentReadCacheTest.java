@@ -3,6 +3,7 @@ package io.lograft.broker.log.cache;
 import static io.lograft.broker.log.cache.SegmentReadCache.BLOCK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each run here has ten offsets, and its base offset at both ends of its bytes. */
@@ -140,10 +142,11 @@ final class SegmentReadCacheTest {
     }
 
     @Test
+    @Tag("seeded")
     void readersOnSeveralThreadsNeverSeeTheBytesOfAnotherRun() throws Exception {
         List<Callable<Boolean>> readers = new ArrayList<>();
-        for (int seed = 0; seed < 4; seed++) {
-            Random random = new Random(seed);
+        for (int reader = 0; reader < 4; reader++) {
+            Random random = new Random(TestSeeds.one() + reader);
             readers.add(() -> readsIntactRuns(random));
         }
         try (ExecutorService threads = Executors.newFixedThreadPool(readers.size())) {

@@ -13,6 +13,7 @@ import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 final class InventoryCrashTest {
 
-    private static final int SEEDS = Integer.getInteger("inventory.seeds", 100);
+    private static final int SEEDS = 100;
     private static final int STARTS = 8;
     private static final List<TopicPartition> NAMES =
             Stream.of("a", "b", "c").map(topic -> new TopicPartition(topic, 0)).toList();
@@ -41,9 +42,10 @@ final class InventoryCrashTest {
 
     @Test
     @Tag("slow")
+    @Tag("seeded")
     void eachLogKeepsItsOwnCheckpointAndOnlyALostFolderIsMissing() throws IOException {
         int lostFolders = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : TestSeeds.atLeast(SEEDS).toArray()) {
             History history = new History(seed);
             for (int start = 0; start < STARTS; start++) {
                 history.runUntilCrash();
@@ -69,7 +71,7 @@ final class InventoryCrashTest {
         private long lastOffset;
         private int lostFolders;
 
-        History(int seed) throws IOException {
+        History(long seed) throws IOException {
             random = new Random(seed);
             directory = LogDirectory.open(disk, "boot");
             directory.beginWriting();

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FileStore.OpenMode;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FaultyFileStoreTest extends FileStoreContract {
@@ -46,9 +48,10 @@ final class FaultyFileStoreTest extends FileStoreContract {
     }
 
     @Test
+    @Tag("seeded")
     void aPartialCrashTearsTheLastWrite() throws IOException {
         boolean wasTorn = false;
-        for (int seed = 0; seed < 50; seed++) {
+        for (long seed : TestSeeds.atLeast(50).toArray()) {
             FaultyFileStore store = new FaultyFileStore();
             AtomicFileIo.replace(store, "a", new byte[] {7});
             LogFile file = store.open("a", OpenMode.WRITE);
@@ -116,8 +119,9 @@ final class FaultyFileStoreTest extends FileStoreContract {
     }
 
     @Test
+    @Tag("seeded")
     void aNewNameBelowADirectoryMovesWithIt() throws IOException {
-        for (int seed = 0; seed < 20; seed++) {
+        for (long seed : TestSeeds.of(20).toArray()) {
             FaultyFileStore store = new FaultyFileStore();
             store.createDirectory("a");
             store.syncDirectory("");

@@ -3,10 +3,12 @@ package io.lograft.broker.log.retention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RetentionPolicyTest {
@@ -159,8 +161,9 @@ class RetentionPolicyTest {
 
     /** Over random logs: what is decided is a boundary of segments, and what stays meets every limit. */
     @Test
+    @Tag("seeded")
     void everyDeletedSegmentExceedsTheTimeOrSizeLimit() {
-        for (long seed = 1; seed <= 2_000; seed++) {
+        for (long seed : TestSeeds.of(2_000).toArray()) {
             Random random = new Random(seed);
             segments.clear();
             long[] appends =

@@ -15,6 +15,7 @@ import io.lograft.model.SchemaVersion;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,8 +26,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three brokers run the real store and rules over one log. Before and after each call to the log, another broker may
@@ -56,8 +59,13 @@ class RegistrySimulationTest {
     private int conflictCount;
     private int deletionCount;
 
+    static LongStream seeds() {
+        return TestSeeds.of(8).stream();
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
+    @Tag("seeded")
     void noIdIsGivenTwiceAndNoneIsLost(long seed) {
         random = new Random(seed);
         IntStream.range(0, BROKERS).forEach(this::restart);

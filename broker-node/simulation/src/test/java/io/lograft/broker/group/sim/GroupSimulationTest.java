@@ -45,9 +45,10 @@ class GroupSimulationTest {
 
     @Test
     @Tag("slow")
+    @Tag("seeded")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed : TestSeeds.of(4).toArray()) {
             assertThat(new SimGroups(seed, KINDS, GroupMutation.NONE, false).run())
                     .isEqualTo(new SimGroups(seed, KINDS, GroupMutation.NONE, true).run());
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.group.sim.SlowApplicationRun.Mistake;
 import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +26,10 @@ class SlowApplicationSimulationTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag("slow")
+    @Tag("seeded")
     void aMistakeIsNoticed(Mistake mistake) {
-        assertThatThrownBy(() -> LongStream.range(0, 100).forEach(seed -> new SlowApplicationRun(seed, mistake).run()))
+        assertThatThrownBy(() ->
+                        TestSeeds.atLeast(100).stream().forEach(seed -> new SlowApplicationRun(seed, mistake).run()))
                 .hasMessageMatching("broken: (the work does not go on|too many repeats).*");
     }
 }

@@ -19,7 +19,9 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.util.RandomData;
+import org.junit.jupiter.api.Tag;
 
+@Tag("seeded")
 final class AvroPropertiesTest extends SchemaProperties<Schema> {
     @Override
     protected SchemaFormat format() {

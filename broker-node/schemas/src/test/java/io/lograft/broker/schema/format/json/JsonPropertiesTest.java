@@ -17,8 +17,10 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** The reference is networknt's validator as it comes, which gets each schema unchanged and in its own draft. */
+@Tag("seeded")
 final class JsonPropertiesTest extends SchemaProperties<Schema> {
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     private static final SchemaRegistry LIBRARY = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7);

@@ -28,9 +28,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The references are protoc, which the build has fetched, and Protobuf's library. */
+@Tag("seeded")
 final class ProtobufPropertiesTest extends SchemaProperties<FileDescriptor> {
     private static final FileDescriptor OPTIONS = DescriptorProtos.getDescriptor();
 
