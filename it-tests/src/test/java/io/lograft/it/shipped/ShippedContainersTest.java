@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 @Tag("docker")
 @Tag("root")
-@Tag("long")
 class ShippedContainersTest {
     private static final String INSTALL = "docs/start/install.md";
 
@@ -53,6 +52,17 @@ class ShippedContainersTest {
     }
 
     @Test
+    void theComposeFileStartsAClusterThatServesEachProtocol() throws Exception {
+        host.run(PrintedBlock.containing("docker compose", "README.md").code());
+        clients.awaitLeaders(3);
+
+        awaitHealth();
+        host.run("bin/lograft cluster health --probe --probe-http 1@localhost:7405,2@localhost:7415,3@localhost:7425");
+        host.run(PrintedBlock.containing("exec broker-1", INSTALL).code());
+    }
+
+    @Test
+    @Tag("long")
     void theComposeClusterServesEveryClientThroughEveryBroker() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
         clients.awaitLeaders(3);
@@ -76,6 +86,7 @@ class ShippedContainersTest {
 
     /** Docker gives a starting container the lowest free address, while the JVMs of the others still have the old ones cached. */
     @Test
+    @Tag("long")
     void twoContainersMaySwapTheirAddresses() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
         clients.awaitLeaders(3);
@@ -91,6 +102,7 @@ class ShippedContainersTest {
     }
 
     @Test
+    @Tag("long")
     void theSecureProfileServesTheAdministratorAlone() throws Exception {
         host.run(PrintedBlock.containing("--profile secure", INSTALL).code());
         clients.awaitLeaders(3);
@@ -115,6 +127,7 @@ class ShippedContainersTest {
     }
 
     @Test
+    @Tag("long")
     void singleContainersAreNotTakenForEachOther() throws Exception {
         String printed = PrintedBlock.containing("docker run", INSTALL).code();
         // The block begins with the build from the sources, which needs a registry.
@@ -137,6 +150,7 @@ class ShippedContainersTest {
     }
 
     @Test
+    @Tag("long")
     void aContainerWithoutVariablesDoesNotStartOpen() throws Exception {
         Shell.Result result = host.attempt("docker run lograft/broker");
 
