@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kafka's own kafka-acls and kafka-configs against {@code lograft local start --secure}. */
 @Tag("security")
 @Timeout(300)
+@Tag("long")
 class AccessToolsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 abstract class KafkaSuite {
     /** Of consumers and of command-line tools, for a first look. */
-    private static final String SAMPLE = "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest,"
-            + "org.apache.kafka.clients.consumer.PlaintextConsumerCallbackTest,"
-            + "org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest,"
+    private static final String SAMPLE = "org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest,"
             + "org.apache.kafka.tools.TopicCommandTest#testCreateWithConfigs,"
             + "org.apache.kafka.tools.TopicCommandTest#testDescribe,"
             + "org.apache.kafka.tools.TopicCommandTest#testTopicDeletion,"

@@ -98,6 +98,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void runningHandlersWriteTheirResultsWhenTheProcessIsStopped() throws Exception {
         startBroker();
         forEach(ALL_ROLES, application -> {
@@ -258,6 +259,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void recordsAreDeletedBeforeTheGroupHasReadThem() throws Exception {
         startBroker();
         forEach(List.of(GROUP, STAGE), application -> {

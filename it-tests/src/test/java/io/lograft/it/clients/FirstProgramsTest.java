@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java programs that a new user copies from the manual. Each runs twice, and prints what its page shows. */
 @Tag("clients")
+@Tag("long")
 class FirstProgramsTest {
     private static final String WORKERS = "docs/guides/queue-workers.md";
 

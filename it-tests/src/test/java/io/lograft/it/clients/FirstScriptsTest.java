@@ -92,6 +92,7 @@ class FirstScriptsTest {
 
     /** The page's snippets leave out how to connect. */
     @Test
+    @Tag("long")
     void theGuideOfTheSimpleApiPublishes() throws Exception {
         output("examples/build", "python");
         broker.start(root);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client in another language that knows nothing but an address and asks the rest by reflection. */
 @Tag("clients")
+@Tag("long")
 class NodeConformanceTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Path SCRIPTS = Path.of("src/test/node").toAbsolutePath();

@@ -75,6 +75,7 @@ class SurroundingsTest {
     }
 
     @Test
+    @Tag("long")
     void standardStreamsMayBeClosedOrFull() throws Exception {
         Shell.Result produced = run("L produce t <&-");
         assertThat(produced.bothOrFail()).isEqualTo("0 records written to t\n");

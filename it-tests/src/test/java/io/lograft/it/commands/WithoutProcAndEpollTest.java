@@ -77,6 +77,7 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
+    @Tag("long")
     void consumeEndsWithTheReaderOfItsOutput() throws Exception {
         fill("lines", "1", "2", "3");
 
@@ -85,6 +86,7 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
+    @Tag("long")
     void aPersonIsAskedBeforeOffsetsMoveAndAScriptIsNot() throws Exception {
         fill("orders", "1");
         inThisJvm("group reset-offsets billing --topic orders --to-earliest --execute")

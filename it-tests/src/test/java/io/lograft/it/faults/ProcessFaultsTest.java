@@ -26,7 +26,6 @@ class ProcessFaultsTest {
             FaultKind.STOP,
             FaultKind.WIPE,
             FaultKind.PAUSE_CONTROLLER,
-            FaultKind.RESTART_LOOP,
             FaultKind.BLINK);
 
     @RegisterExtension
@@ -40,6 +39,7 @@ class ProcessFaultsTest {
         List<FaultKind> faults = new ArrayList<>(List.of(FaultKind.KILL_CONTROLLER));
         faults.addAll(Collections.nCopies(Integer.getInteger("it.rounds", TestSize.of(1, 3)) - 1, FaultKind.KILL));
         faults.addAll(TestSize.isQuick() ? List.of() : OTHERS);
+        faults.addAll(TestSize.of(List.of(), List.of(FaultKind.RESTART_LOOP)));
         FaultSeries.run(brokers, directory, faults);
     }
 }

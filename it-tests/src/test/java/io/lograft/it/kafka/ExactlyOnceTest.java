@@ -163,6 +163,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag("long")
     void kafkaJs() throws Exception {
         ExampleClients.buildOrSkip("node");
         commitsAndAborts("kafkajs", "node", "node/transactions.mjs");

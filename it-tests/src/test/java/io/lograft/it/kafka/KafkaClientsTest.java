@@ -129,6 +129,7 @@ class KafkaClientsTest {
 
     /** Both keep their connections: the consumer reads more than a broker's heap, the producer outlives its topic. */
     @Test
+    @Tag("long")
     void longRunningClientsDoNotStall() throws Exception {
         String value = "x".repeat(500_000);
         var partitions = List.of(new org.apache.kafka.common.TopicPartition("large", 0));

@@ -75,8 +75,14 @@ class ReleasedVersionTest {
     @TempDir
     Path directory;
 
+    /** The gate opens the data of the first release and of the last two. */
+    static List<Release> releasesToOpen() {
+        List<Release> all = Release.all();
+        return TestSize.of(List.of(all.getFirst(), Release.older().getLast(), all.getLast()), all);
+    }
+
     @ParameterizedTest
-    @MethodSource("io.lograft.it.released.Release#all")
+    @MethodSource("releasesToOpen")
     void releasedDataOpensAndReleasedProgramsRunWithTodaysSdk(Release release) throws Exception {
         broker.start(directory, unpack(release));
 
@@ -138,10 +144,10 @@ class ReleasedVersionTest {
         }
     }
 
-    /** The gate opens the data of every release, but restores only from the oldest and the newest backup or bucket. */
+    /** The gate restores only from the newest backup or bucket. */
     private static List<Release> toRestore(Predicate<Release> hasIt) {
         List<Release> all = Release.all().stream().filter(hasIt).toList();
-        return TestSize.of(List.of(all.getFirst(), all.getLast()), all);
+        return TestSize.of(List.of(all.getLast()), all);
     }
 
     static List<Release> releasesWithBackups() {

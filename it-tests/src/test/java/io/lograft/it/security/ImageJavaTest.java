@@ -129,6 +129,7 @@ class ImageJavaTest {
     }
 
     @Test
+    @Tag("long")
     void runsEachFeature() throws Exception {
         s3.start(directory);
         HttpServer registry = registry();

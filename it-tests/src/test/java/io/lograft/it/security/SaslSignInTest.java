@@ -67,6 +67,7 @@ class SaslSignInTest {
     }
 
     @Test
+    @Tag("long")
     void kcat() throws Exception {
         cluster.userWithTopic("kcat");
         String byPassword =
@@ -94,6 +95,7 @@ class SaslSignInTest {
     }
 
     @Test
+    @Tag("long")
     void python() throws Exception {
         cluster.userWithTopic("python");
         Shell shell = cluster.kdc.shell();
@@ -117,6 +119,7 @@ class SaslSignInTest {
 
     /** The topic has a partition on each broker, so some calls are relayed. */
     @Test
+    @Tag("long")
     void kafkasCommands() throws Exception {
         cluster.userWithTopic("tools");
         Map<String, Object> byTicket = cluster.byTicket("tools");

@@ -71,6 +71,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("long")
     void aNewLimitOnTheAgeEmptiesAllReplicasAndReadersContinueAtTheNewStart() {
         writeSmallSegments();
 

@@ -206,6 +206,7 @@ class TieredReadsTest {
     }
 
     @Test
+    @Tag("long")
     void aShareConsumerReadsAfterAReset() {
         operator.runs("queue create shared --topic events");
         operator.runs("queue reset shared --execute --to-timestamp " + middleMs);
@@ -319,6 +320,7 @@ class TieredReadsTest {
 
     /** Each of two objects takes two seconds of the quota, so the second download cannot begin earlier. */
     @Test
+    @Tag("long")
     void downloadsKeepToTheQuotaAndAreTimed() throws Exception {
         TopicPartition bulk = new TopicPartition("bulk", 0);
         kafka.createTopics(List.of(new NewTopic("bulk", Map.of(0, List.of(1))).configs(TIERED)))

@@ -125,6 +125,7 @@ class UndeleteWithClientsTest {
     }
 
     @Test
+    @Tag("long")
     void anIdempotentProducerOfLibrdkafkaContinuesAfterAnotherTopicHasHadTheName() throws Exception {
         ExampleClients.buildOrSkip("python");
         operator.runs("topic create orders" + TIERED);
@@ -156,6 +157,7 @@ class UndeleteWithClientsTest {
     }
 
     @Test
+    @Tag("long")
     void eachCommittedRecordOfTheOtherTopicIsCopiedOnceAlsoIfTheCommandIsRepeated() throws Exception {
         operator.runs("topic create orders -p 3 -r 1 -c remote.storage.enable=true -c max.message.bytes=2000");
         operator.runs("topic delete orders");
@@ -192,6 +194,7 @@ class UndeleteWithClientsTest {
     }
 
     @Test
+    @Tag("long")
     void aCompactedTopicGetsTheOtherRecordsOnlyOnRequest() {
         operator.runs("topic create prices -c cleanup.policy=compact" + TIERED);
         operator.runs("topic delete prices");
