@@ -1,6 +1,7 @@
 package io.lograft.metadata.ratis;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -81,11 +82,20 @@ record CheckpointFolder(Path path, long term, long index) {
             Path copy = temporary.resolve(file.getFileName());
             // Table files never change, so a link will do; the others are written on.
             if (file.toString().endsWith(".sst")) {
-                Files.createLink(copy, file);
+                linkOrCopy(file, copy);
             } else {
                 Files.copy(file, copy);
             }
         }
         VoterFiles.replaceFolder(storeDir, temporary);
+    }
+
+    private static void linkOrCopy(Path file, Path copy) throws IOException {
+        try {
+            Files.createLink(copy, file);
+        } catch (UnsupportedOperationException | FileSystemException refused) {
+            // Not every file system has links. Any other cause fails the copy too.
+            Files.copy(file, copy);
+        }
     }
 }
