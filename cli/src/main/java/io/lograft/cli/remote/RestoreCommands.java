@@ -7,6 +7,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
+import io.lograft.cli.RemoteStoragePlace;
 import io.lograft.cli.TextTable;
 import io.lograft.client.KeyHash;
 import io.lograft.client.Lograft;
@@ -236,10 +237,10 @@ public final class RestoreCommands {
         @Option(
                 names = "--from",
                 required = true,
-                paramLabel = "URL",
+                paramLabel = "URL|DIR",
                 description =
-                        "The brokers' remote.storage.url. If it has the backups of several clusters, add a slash and a cluster's id.")
-        private String url;
+                        "The brokers' remote.storage.url, or the directory of a file:// URL. If it has the backups of several clusters, add a slash and a cluster's id.")
+        private String place;
 
         @Option(names = "--execute", description = "Apply it. Default: only show what would come back.")
         private boolean isMeant;
@@ -252,6 +253,7 @@ public final class RestoreCommands {
 
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
+            String url = RemoteStoragePlace.urlOf(place);
             RestoreAdmin restores = cluster.admin().restores();
             RestoredCluster restored = isMeant
                     ? restores.restoreCluster(

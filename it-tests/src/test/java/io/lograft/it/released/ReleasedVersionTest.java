@@ -247,6 +247,9 @@ class ReleasedVersionTest {
         broker.restart(List.of(1));
         Operator operator = new Operator(broker, security().toString());
 
+        assertThat(operator.runs("cluster restore --from", bucketUrl().substring("file://".length())))
+                .as("the plan for a plain path")
+                .contains("nothing was changed");
         operator.runs("cluster restore --execute --from", bucketUrl());
 
         assertThat(operator.runs("consume ledger --from-beginning --until-end").lines())
