@@ -1,10 +1,13 @@
 package io.lograft.cli.local;
 
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.broker.app.process.ProcessIdentity;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
+import io.lograft.cli.RemoteStoragePlace;
 import io.lograft.cli.broker.BrokerLauncher;
+import io.lograft.cli.local.LocalClusterLayout.OptionalListener;
 import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.Credentials;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
@@ -18,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Queue;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +38,8 @@ import java.util.stream.Collectors;
 public final class LocalCluster {
     private static final String STATE_FILE = "cluster.properties";
     private static final String KAFKA_PORT = "kafka.port";
+    private static final String USED_KAFKA_PORT = "kafka.port.used";
+    private static final String USED_LISTENERS = "listeners.used";
     private static final long POLL_MS = 20;
     private static final long READY_POLL_MS = 50;
     private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -62,10 +64,14 @@ public final class LocalCluster {
      */
     public record BrokerStatus(int brokerId, BrokerState state, long pid, String address, long memoryBytes) {}
 
+    /** Has the Kafka ports that were asked for. */
     private final LocalClusterLayout layout;
+    /** Those of the last start of all brokers. */
+    private LocalListeners listeners;
 
-    private LocalCluster(LocalClusterLayout layout) {
+    private LocalCluster(LocalClusterLayout layout, LocalListeners listeners) {
         this.layout = layout;
+        this.listeners = listeners;
     }
 
     /**
@@ -91,14 +97,20 @@ public final class LocalCluster {
             LocalClusterLayout present = existing.get().layout;
             return kafkaPort.isEmpty()
                     ? existing.get()
-                    : new LocalCluster(layout(
-                            directory, present.brokerCount(), present.ports().base(), kafkaPort.getAsInt()));
+                    : new LocalCluster(
+                            layout(
+                                    directory,
+                                    present.brokerCount(),
+                                    present.ports().base(),
+                                    kafkaPort.getAsInt()),
+                            existing.get().listeners);
         }
-        return new LocalCluster(layout(
+        LocalClusterLayout layout = layout(
                 directory,
                 brokerCount == 0 ? 3 : brokerCount,
                 port == 0 ? 7400 : port,
-                kafkaPort.orElse(LocalClusterPorts.DEFAULT_KAFKA_BASE)));
+                kafkaPort.orElse(LocalClusterPorts.DEFAULT_KAFKA_BASE));
+        return new LocalCluster(layout, LocalListeners.usual(layout));
     }
 
     /** The cluster in a directory; fails where there is none, or one at another port. */
@@ -121,12 +133,21 @@ public final class LocalCluster {
             return Optional.empty();
         }
         try {
-            return Optional.of(new LocalCluster(layout(
+            int brokerCount = Integer.parseInt(properties.getProperty("brokers", ""));
+            int port = Integer.parseInt(properties.getProperty("port", ""));
+            String kafkaPort =
+                    properties.getProperty(KAFKA_PORT, Integer.toString(LocalClusterPorts.DEFAULT_KAFKA_BASE));
+            // Versions up to 0.7.0 did not record what they used.
+            LocalListeners used = LocalListeners.usual(layout(
                     directory,
-                    Integer.parseInt(properties.getProperty("brokers", "")),
-                    Integer.parseInt(properties.getProperty("port", "")),
-                    Integer.parseInt(properties.getProperty(
-                            KAFKA_PORT, Integer.toString(LocalClusterPorts.DEFAULT_KAFKA_BASE))))));
+                    brokerCount,
+                    port,
+                    Integer.parseInt(properties.getProperty(USED_KAFKA_PORT, kafkaPort))));
+            return Optional.of(new LocalCluster(
+                    layout(directory, brokerCount, port, Integer.parseInt(kafkaPort)),
+                    Optional.ofNullable(properties.getProperty(USED_LISTENERS))
+                            .map(used::only)
+                            .orElse(used)));
         } catch (NumberFormatException e) {
             throw new CliFailure("STORAGE_ERROR", file + " is damaged: " + e.getMessage());
         }
@@ -173,38 +194,33 @@ public final class LocalCluster {
     /**
      * Where clients that speak Kafka's protocol reach the brokers, for {@code bootstrap.servers}; empty for nowhere.
      */
-    public Optional<String> kafkaBootstrap() throws IOException {
-        List<String> addresses = new ArrayList<>();
-        for (int id : layout.brokerIds()) {
-            Optional<String> address = layout.kafkaAddress(id);
-            if (address.isPresent()
-                    && LocalBrokerConfigEditor.read(layout.configFile(id)).contains("kafka://" + address.get())) {
-                addresses.add(address.get());
-            }
-        }
-        return addresses.isEmpty() ? Optional.empty() : Optional.of(String.join(",", addresses));
+    public Optional<String> kafkaBootstrap() {
+        return joined("", OptionalListener.KAFKA);
     }
 
     /** The URLs of the brokers' schema registry, for {@code schema.registry.url}; empty for none. */
-    public Optional<String> registryUrls() throws IOException {
-        return urls("registry://", layout::registryAddress);
+    public Optional<String> registryUrls() {
+        return joined(httpScheme(), OptionalListener.REGISTRY);
     }
 
     /** The URLs at which the brokers serve records over plain HTTP; empty for none. */
-    public Optional<String> restUrls() throws IOException {
-        return urls("rest://", layout::restAddress);
+    public Optional<String> restUrls() {
+        return joined(httpScheme(), OptionalListener.REST);
     }
 
-    private Optional<String> urls(String scheme, IntFunction<Optional<String>> addresses) throws IOException {
-        List<String> urls = new ArrayList<>();
-        for (int id : layout.brokerIds()) {
-            Optional<String> address = addresses.apply(id);
-            if (address.isPresent()
-                    && LocalBrokerConfigEditor.read(layout.configFile(id)).contains(scheme + address.get())) {
-                urls.add((layout.security().exists() ? "https://" : "http://") + address.get());
-            }
-        }
-        return urls.isEmpty() ? Optional.empty() : Optional.of(String.join(",", urls));
+    private String httpScheme() {
+        return layout.security().exists() ? "https://" : "http://";
+    }
+
+    private Optional<String> joined(String prefix, OptionalListener listener) {
+        return listeners.addresses(listener).stream()
+                .map(address -> prefix + address)
+                .reduce((first, next) -> first + "," + next);
+    }
+
+    /** Says which listeners {@link #start} has moved or left out, because other programs use their ports. */
+    public List<String> portNotes() {
+        return listeners.notes();
     }
 
     /**
@@ -216,16 +232,29 @@ public final class LocalCluster {
         List<Integer> started = new ArrayList<>();
         for (int id : layout.brokerIds()) {
             if (process(id).isEmpty()) {
-                checkPorts(id);
                 started.add(id);
             }
         }
+        if (started.size() == layout.brokerCount()) {
+            listeners = LocalListeners.choose(layout, ReadyProbe::isTaken);
+        } else if (isKafkaPortNamed()
+                && !layout.ports().kafka(1).equals(listeners.layout().ports().kafka(1))) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory()
+                            + " is running with other Kafka ports; run \"lograft local stop\" first");
+        }
+        started.forEach(this::checkPorts);
         // The state is written after the port checks, so a refused start can be retried with another --port.
         Files.createDirectories(layout.directory());
-        Files.writeString(
+        Files.write(
                 layout.directory().resolve(STATE_FILE),
-                "brokers=" + layout.brokerCount() + "\nport=" + layout.ports().base() + "\n" + KAFKA_PORT + "="
-                        + layout.ports().kafkaBase() + "\n");
+                List.of(
+                        "brokers=" + layout.brokerCount(),
+                        "port=" + layout.ports().base(),
+                        KAFKA_PORT + "=" + layout.ports().kafkaBase(),
+                        USED_KAFKA_PORT + "=" + listeners.layout().ports().kafkaBase(),
+                        USED_LISTENERS + "=" + listeners.schemes()));
         for (int id : started) {
             launch(id);
         }
@@ -235,17 +264,16 @@ public final class LocalCluster {
 
     /** Stops the brokers in an orderly way, and kills those that have not stopped in time. */
     public List<Integer> stop(Duration timeout) throws IOException, InterruptedException {
-        List<Integer> running = new ArrayList<>();
+        Map<Integer, ProcessHandle> running = new LinkedHashMap<>();
         for (int id : layout.brokerIds()) {
-            Optional<ProcessHandle> process = process(id);
-            process.ifPresent(LocalProcessKiller::terminate);
-            process.ifPresent(found -> running.add(id));
+            process(id).ifPresent(process -> running.put(id, process));
         }
+        running.values().forEach(LocalProcessKiller::terminate);
         long deadline = System.nanoTime() + timeout.toNanos();
-        for (int id : running) {
-            awaitEnd(id, Duration.ofNanos(deadline - System.nanoTime()));
+        for (int id : running.keySet()) {
+            awaitEnd(id, running.get(id), Duration.ofNanos(deadline - System.nanoTime()));
         }
-        return running;
+        return List.copyOf(running.keySet());
     }
 
     /** Kills a broker with SIGKILL, and returns its process id. */
@@ -253,14 +281,17 @@ public final class LocalCluster {
         ProcessHandle process = process(checked(brokerId))
                 .orElseThrow(() -> new CliFailure("UNAVAILABLE", "broker " + brokerId + " does not run"));
         LocalProcessKiller.kill(process);
-        awaitEnd(brokerId, Duration.ofSeconds(10));
+        awaitEnd(brokerId, process, Duration.ofSeconds(10));
         return process.pid();
     }
 
     /** Stops a broker in an orderly way, if it runs, and kills it if it has not stopped in time. */
     public void stop(int brokerId, Duration timeout) throws IOException, InterruptedException {
-        process(checked(brokerId)).ifPresent(LocalProcessKiller::terminate);
-        awaitEnd(brokerId, timeout);
+        Optional<ProcessHandle> process = process(checked(brokerId));
+        if (process.isPresent()) {
+            LocalProcessKiller.terminate(process.get());
+            awaitEnd(brokerId, process.get(), timeout);
+        }
     }
 
     /** Stops a broker in an orderly way, if it runs, starts it, and returns once it is ready. */
@@ -324,7 +355,13 @@ public final class LocalCluster {
         return brokerId;
     }
 
+    /** Finds the process that this class has started, or else one that was started by hand with the broker's files. */
     private Optional<ProcessHandle> process(int brokerId) throws IOException {
+        Optional<ProcessHandle> launched = launchedProcess(brokerId);
+        return launched.isPresent() ? launched : BrokerDirectoryLayout.runningProcessOf(layout.logDirectory(brokerId));
+    }
+
+    private Optional<ProcessHandle> launchedProcess(int brokerId) throws IOException {
         try {
             return ProcessIdentity.parse(Files.readString(layout.processFile(brokerId)))
                     .flatMap(ProcessIdentity::find);
@@ -333,15 +370,30 @@ public final class LocalCluster {
         }
     }
 
+    private boolean isKafkaPortNamed() {
+        return layout.ports().kafkaBase() != LocalClusterPorts.DEFAULT_KAFKA_BASE;
+    }
+
     private void checkPorts(int brokerId) {
         LocalClusterPorts ports = layout.ports();
         for (int port : new int[] {ports.grpc(brokerId), ports.raft(brokerId), ports.http(brokerId)}) {
-            if (ReadyProbe.isTaken(port)) {
-                throw new CliFailure(
-                        "PORT_TAKEN",
-                        "port " + port + " of broker " + brokerId
-                                + " is in use by another program; choose other ports with --port (and another --dir)");
-            }
+            checkPort(port, brokerId, "choose other ports with --port (and another --dir)");
+        }
+        for (OptionalListener listener : listeners.enabled()) {
+            checkPort(
+                    listeners.layout().port(listener, brokerId).orElseThrow(),
+                    brokerId,
+                    listener == OptionalListener.KAFKA && isKafkaPortNamed()
+                            ? "choose other ports with --kafka-port"
+                            : "run \"lograft local stop\" and \"lograft local start\", which then avoids that port");
+        }
+    }
+
+    private static void checkPort(int port, int brokerId, String advice) {
+        if (ReadyProbe.isTaken(port)) {
+            throw new CliFailure(
+                    "PORT_TAKEN",
+                    "port " + port + " of broker " + brokerId + " is in use by another program; " + advice);
         }
     }
 
@@ -364,8 +416,8 @@ public final class LocalCluster {
                     "the cluster in " + layout.directory()
                             + " is running without these settings of remote storage; run \"lograft local stop\" first");
         }
-        if (url.startsWith(LocalStartRemoteStorageOptions.DIRECTORY)) {
-            Files.createDirectories(Path.of(url.substring(LocalStartRemoteStorageOptions.DIRECTORY.length())));
+        if (url.startsWith(RemoteStoragePlace.DIRECTORY)) {
+            Files.createDirectories(Path.of(url.substring(RemoteStoragePlace.DIRECTORY.length())));
         }
         Files.createDirectories(layout.directory());
         Files.write(
@@ -400,26 +452,13 @@ public final class LocalCluster {
     private void launch(int brokerId) throws IOException {
         checkPorts(brokerId);
         Files.createDirectories(layout.home(brokerId));
-        // A default port that is taken does not keep a broker from starting.
-        Set<LocalClusterLayout.OptionalListener> extras = new HashSet<>();
-        if (layout.ports().kafka(brokerId).stream()
-                .anyMatch(port -> layout.ports().kafkaBase() != LocalClusterPorts.DEFAULT_KAFKA_BASE
-                        || !ReadyProbe.isTaken(port))) {
-            extras.add(LocalClusterLayout.OptionalListener.KAFKA);
-        }
-        if (layout.ports().registry(brokerId, layout.brokerCount()).stream()
-                .anyMatch(port -> !ReadyProbe.isTaken(port))) {
-            extras.add(LocalClusterLayout.OptionalListener.REGISTRY);
-        }
-        if (layout.ports().rest(brokerId, layout.brokerCount()).stream().anyMatch(port -> !ReadyProbe.isTaken(port))) {
-            extras.add(LocalClusterLayout.OptionalListener.REST);
-        }
+        LocalClusterLayout used = listeners.layout();
         Path file = layout.configFile(brokerId);
-        Files.writeString(file, layout.configText(brokerId, extras, LocalBrokerConfigEditor.read(file)));
+        Files.writeString(file, used.configText(brokerId, listeners.enabled(), LocalBrokerConfigEditor.read(file)));
         Process process = BrokerLauncher.start(
                 List.of("-c", layout.configFile(brokerId).toString()),
                 layout.outputFile(brokerId),
-                layout.config(brokerId, extras).keySet());
+                used.config(brokerId, listeners.enabled()).keySet());
         Files.writeString(
                 layout.processFile(brokerId),
                 ProcessIdentity.of(process.toHandle()).text());
@@ -479,11 +518,11 @@ public final class LocalCluster {
     }
 
     /** Waits until the broker's process has ended, and kills it when the time is over. */
-    private void awaitEnd(int brokerId, Duration timeout) throws IOException, InterruptedException {
-        Optional<ProcessHandle> process = process(brokerId);
-        BooleanSupplier hasEnded = () -> process.isEmpty() || OsProcessState.of(process.get()) == OsProcessState.ENDED;
+    private void awaitEnd(int brokerId, ProcessHandle process, Duration timeout)
+            throws IOException, InterruptedException {
+        BooleanSupplier hasEnded = () -> OsProcessState.of(process) == OsProcessState.ENDED;
         if (!new Deadline(timeout).until(hasEnded, POLL_MS)) {
-            LocalProcessKiller.kill(process.orElseThrow());
+            LocalProcessKiller.kill(process);
             Deadline.unlimited().until(hasEnded, POLL_MS);
         }
         Files.deleteIfExists(layout.processFile(brokerId));

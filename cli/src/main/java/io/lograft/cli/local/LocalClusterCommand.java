@@ -45,7 +45,8 @@ public final class LocalClusterCommand implements Callable<Integer> {
             Optional<String> kafkaBootstrap,
             Optional<String> schemaRegistryUrl,
             Optional<String> restUrl,
-            Optional<String> security) {}
+            Optional<String> security,
+            List<String> notes) {}
 
     private record Stopped(List<Integer> stopped) {}
 
@@ -99,7 +100,8 @@ public final class LocalClusterCommand implements Callable<Integer> {
                             paramLabel = "K",
                             description =
                                     "Kafka port of broker 1. The other brokers use the following ports. With 0, there is no"
-                                            + " Kafka listener. Default: 9092. If you pass --port, each broker uses its gRPC port + 3.")
+                                            + " Kafka listener. Default: 9092. If you pass --port, each broker uses its gRPC port + 3."
+                                            + " If another program has a default port, all Kafka ports move.")
                     Integer kafkaPort,
             @Option(
                             names = "--secure",
@@ -148,7 +150,8 @@ public final class LocalClusterCommand implements Callable<Integer> {
                         kafka,
                         registry,
                         rest,
-                        cluster.security().map(Path::toString)),
+                        cluster.security().map(Path::toString),
+                        cluster.portNotes()),
                 out -> {
                     out.println(
                             started.isEmpty()
@@ -161,6 +164,7 @@ public final class LocalClusterCommand implements Callable<Integer> {
                                             started.size(),
                                             cluster.brokerCount(),
                                             seconds));
+                    cluster.portNotes().forEach(out::println);
                     out.println("Address: " + cluster.bootstrap());
                     kafka.ifPresent(address -> out.println("For Kafka clients: bootstrap.servers=" + address));
                     registry.ifPresent(urls -> out.println("For serializers: schema.registry.url=" + urls));

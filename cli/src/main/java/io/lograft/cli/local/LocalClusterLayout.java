@@ -84,6 +84,10 @@ record LocalClusterLayout(Path directory, LocalClusterPorts ports, int brokerCou
         return home(brokerId).resolve("broker.properties");
     }
 
+    Path logDirectory(int brokerId) {
+        return home(brokerId).resolve("log");
+    }
+
     /** File that the broker's output is appended to. */
     Path outputFile(int brokerId) {
         return home(brokerId).resolve("broker.out");
@@ -104,29 +108,35 @@ record LocalClusterLayout(Path directory, LocalClusterPorts ports, int brokerCou
         return brokerIds().stream().map(this::address).collect(Collectors.joining(","));
     }
 
-    /** Where clients that speak Kafka's protocol reach a broker; empty where they do not. */
-    Optional<String> kafkaAddress(int brokerId) {
-        OptionalInt port = ports.kafka(brokerId);
-        return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
-    }
-
-    /** Where clients reach a broker's schema registry; empty where they do not. */
-    Optional<String> registryAddress(int brokerId) {
-        OptionalInt port = ports.registry(brokerId, brokerCount);
-        return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
-    }
-
-    /** Where clients write and read records over plain HTTP; empty where they do not. */
-    Optional<String> restAddress(int brokerId) {
-        OptionalInt port = ports.rest(brokerId, brokerCount);
-        return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
-    }
-
-    /** The listeners that a broker can do without. */
+    /** The listeners that a cluster can do without. */
     enum OptionalListener {
         KAFKA,
         REGISTRY,
-        REST
+        REST;
+
+        String scheme() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The port of a broker's listener; empty if the layout has no room for it. */
+    OptionalInt port(OptionalListener listener, int brokerId) {
+        return switch (listener) {
+            case KAFKA -> ports.kafka(brokerId);
+            case REGISTRY -> ports.registry(brokerId, brokerCount);
+            case REST -> ports.rest(brokerId, brokerCount);
+        };
+    }
+
+    /** Where clients reach a broker's listener; empty if the layout has no room for it. */
+    Optional<String> address(OptionalListener listener, int brokerId) {
+        return port(listener, brokerId).stream()
+                .mapToObj(port -> HOST + ":" + port)
+                .findFirst();
+    }
+
+    LocalClusterLayout withKafkaBase(int kafkaBase) {
+        return new LocalClusterLayout(directory, new LocalClusterPorts(ports.base(), kafkaBase), brokerCount);
     }
 
     /** Configuration of one broker; the keys are those of {@code config/broker.properties}. */
@@ -142,21 +152,14 @@ record LocalClusterLayout(Path directory, LocalClusterPorts ports, int brokerCou
                                 ports.grpc(brokerId),
                                 ports.raft(brokerId),
                                 ports.http(brokerId))
-                        + kafkaAddress(brokerId)
-                                .filter(address -> extras.contains(OptionalListener.KAFKA))
-                                .map(address -> ",kafka://" + address)
-                                .orElse("")
-                        + registryAddress(brokerId)
-                                .filter(address -> extras.contains(OptionalListener.REGISTRY))
-                                .map(address -> ",registry://" + address)
-                                .orElse("")
-                        + restAddress(brokerId)
-                                .filter(address -> extras.contains(OptionalListener.REST))
-                                .map(address -> ",rest://" + address)
-                                .orElse(""));
+                        + extras.stream()
+                                .sorted()
+                                .flatMap(listener -> address(listener, brokerId).stream()
+                                        .map(address -> "," + listener.scheme() + "://" + address))
+                                .collect(Collectors.joining()));
         config.put("metadata.voters", voters());
         config.put("metadata.dir", home(brokerId).resolve("metadata").toString());
-        config.put("log.dirs", home(brokerId).resolve("log").toString());
+        config.put("log.dirs", logDirectory(brokerId).toString());
         config.putAll(remoteStorage());
         if (security().exists()) {
             config.put("security.dir", security().broker(brokerId).toString());

@@ -71,6 +71,11 @@ record LocalClusterPorts(int base, int kafkaBase) {
         return OptionalInt.of((kafkaBase == DEFAULT_KAFKA_BASE ? KAFKA_DEFAULT : kafkaBase) + brokerId - 1);
     }
 
+    /** Returns whether a port is among the ten that each of this many brokers has from its gRPC port on. */
+    boolean isWithin(int port, int brokerCount) {
+        return port >= base && port < grpc(brokerCount) + STEP;
+    }
+
     /** Returns whether the ports of this many brokers stay within the valid range. */
     boolean holds(int brokerCount) {
         return Math.max(http(brokerCount), kafka(brokerCount).orElse(0)) <= PORT_MAX;

@@ -3,6 +3,7 @@ package io.lograft.cli.local;
 import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.RemoteStoragePlace;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -12,7 +13,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code local start} that become the brokers' settings of remote storage. */
 final class LocalStartRemoteStorageOptions {
-    static final String DIRECTORY = "file://";
     private static final String FILE = "file:";
 
     @Option(
@@ -54,7 +54,7 @@ final class LocalStartRemoteStorageOptions {
         }
         Map<String, String> settings = new LinkedHashMap<>();
         if (place != null) {
-            String url = place.contains("://") ? place : DIRECTORY + absolute(place);
+            String url = RemoteStoragePlace.urlOf(place);
             Optional<String> fault = access.withNames(
                             new CloudStoreSettingNames("--remote-storage", "--remote-storage-"))
                     .faultWith(url);

@@ -72,6 +72,7 @@ public final class QuickstartCommand implements Callable<Integer> {
                     "  all ready after %.1f s at %s%n",
                     (System.nanoTime() - start) / 1e9,
                     cluster.bootstrap());
+            cluster.portNotes().forEach(note -> notes.println("  " + note));
             QuickstartResult outcome = new Quickstart(cluster, lines, notes, context.err()).run();
             print(context, cluster, outcome);
             if (!outcome.isGood()) {
@@ -95,6 +96,8 @@ public final class QuickstartCommand implements Callable<Integer> {
                         ? ""
                         : "--bootstrap " + cluster.address(1) + " ";
                 out.println();
+                cluster.kafkaBootstrap()
+                        .ifPresent(kafka -> out.println("For Kafka clients: bootstrap.servers=" + kafka));
                 out.println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
                 out.println("  bin/lograft " + address + "topic describe " + outcome.topic());
                 out.println("  bin/lograft " + address + "consume " + outcome.topic()

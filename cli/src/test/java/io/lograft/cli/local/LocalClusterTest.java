@@ -5,23 +5,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Deadline;
 import io.lograft.cli.Main;
 import io.lograft.cli.broker.BrokerLauncher;
 import io.lograft.cli.local.LocalCluster.BrokerState;
+import io.lograft.cli.local.LocalCluster.BrokerStatus;
 import io.lograft.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against processes of a stand-in for the broker. */
 class LocalClusterTest {
@@ -86,15 +95,7 @@ class LocalClusterTest {
 
     @Test
     void aStartOnAnotherPortPrintsTheBootstrapVariable() throws Exception {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
-        assertThat(Main.run(
-                        new String[] {"local", "start", "-n", "2", "--dir", directory.toString(), "--port", "" + port},
-                        Map.of(),
-                        out,
-                        print))
-                .isZero();
-        assertThat(out.toString(StandardCharsets.UTF_8))
+        assertThat(runStart())
                 .startsWith("2 of 2 brokers started, all ready after ")
                 .endsWith("For the next commands: export LOGRAFT_BOOTSTRAP=127.0.0.1:" + port + "\n");
     }
@@ -128,6 +129,109 @@ class LocalClusterTest {
         assertThat(directory)
                 .as("nothing is left that another port would not fit to")
                 .isEmptyDirectory();
+    }
+
+    @Test
+    void aTakenKafkaPortThatNobodyHasNamedMovesThemAll() throws Exception {
+        try (ServerSocket taken = new ServerSocket(port + 13)) {
+            String printed = runStart();
+
+            List<String> addresses =
+                    List.of(open().kafkaBootstrap().orElseThrow().split(","));
+            assertThat(addresses).hasSize(2).doesNotContain("127.0.0.1:" + (port + 3), "127.0.0.1:" + (port + 13));
+            assertThat(printed)
+                    .contains("Port " + taken.getLocalPort() + " is in use by another program, so the Kafka ports")
+                    .contains("bootstrap.servers=" + String.join(",", addresses) + "\n");
+        }
+    }
+
+    @Test
+    void aTakenKafkaPortThatWasNamedIsRefused() throws Exception {
+        cluster = LocalCluster.openOrCreate(directory, 2, port, OptionalInt.of(port + 7));
+        try (ServerSocket taken = new ServerSocket(port + 8)) {
+            assertThatThrownBy(() -> cluster.start(TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            CliFailure.class,
+                            failure -> assertThat(failure.code()).isEqualTo("PORT_TAKEN"))
+                    .hasMessageContainingAll("port " + taken.getLocalPort() + " of broker 2", "--kafka-port");
+        }
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, registry://, rest://", "15, rest://, registry://"})
+    void anotherListenerWithATakenPortIsOnNoBroker(int offset, String omitted, String kept) throws Exception {
+        try (ServerSocket taken = new ServerSocket(port + offset)) {
+            assertThat(runStart()).contains("Port " + taken.getLocalPort() + " is in use by another program, so");
+        }
+        open().restart(2, TIMEOUT);
+
+        for (String broker : List.of("broker-1", "broker-2")) {
+            assertThat(directory.resolve(broker + "/broker.properties"))
+                    .content()
+                    .contains("kafka://", kept)
+                    .doesNotContain(omitted);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void theListenersChangeOnlyWhenAllBrokersStart() throws Exception {
+        cluster.start(TIMEOUT);
+        Optional<String> usual = cluster.kafkaBootstrap();
+        cluster.stop(2, TIMEOUT);
+        assertThatThrownBy(() -> LocalCluster.openOrCreate(directory, 0, 0, OptionalInt.of(0))
+                        .start(TIMEOUT))
+                .hasMessageContainingAll("is running with other Kafka ports", "local stop");
+
+        try (ServerSocket taken = new ServerSocket(port + 13)) {
+            assertThatThrownBy(() -> open().start(TIMEOUT))
+                    .hasMessageContainingAll("port " + taken.getLocalPort() + " of broker 2", "local stop");
+            cluster.stop(TIMEOUT);
+            open().start(TIMEOUT);
+        }
+        Optional<String> moved = open().kafkaBootstrap();
+        open().restart(1, TIMEOUT);
+        assertThat(open().kafkaBootstrap()).isEqualTo(moved).isNotEqualTo(usual);
+
+        cluster.stop(TIMEOUT);
+        open().start(TIMEOUT);
+        assertThat(open().kafkaBootstrap()).isEqualTo(usual);
+    }
+
+    @Test
+    void aBrokerThatWasStartedByHandIsFoundAndStopped() throws Exception {
+        cluster.start(TIMEOUT);
+        cluster.stop(2, TIMEOUT);
+        Path home = directory.resolve("broker-2");
+        Process byHand = BrokerLauncher.start(
+                List.of("-c", home.resolve("broker.properties").toString()), home.resolve("by-hand.out"), Set.of());
+        try {
+            assertThat(new Deadline(TIMEOUT).until(() -> ReadyProbe.isReady(port + 12), 20))
+                    .isTrue();
+
+            assertThat(cluster.status().get(1))
+                    .returns(BrokerState.READY, BrokerStatus::state)
+                    .returns(byHand.pid(), BrokerStatus::pid);
+            assertThat(cluster.start(TIMEOUT)).isEmpty();
+            assertThat(cluster.stop(TIMEOUT)).containsExactly(1, 2);
+            assertThat(OsProcessState.of(byHand.toHandle())).isEqualTo(OsProcessState.ENDED);
+        } finally {
+            byHand.destroyForcibly().waitFor();
+        }
+    }
+
+    private LocalCluster open() throws IOException {
+        return LocalCluster.open(directory, 0);
+    }
+
+    /** Runs {@code local start}, and returns what it has printed. */
+    private String runStart() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
+        String[] arguments = {"local", "start", "-n", "2", "--dir", directory.toString(), "--port", "" + port};
+        assertThat(Main.run(arguments, Map.of(), out, print)).as("%s", out).isZero();
+        return out.toString(StandardCharsets.UTF_8);
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.lograft.cli.local;
 
 import com.sun.net.httpserver.HttpServer;
+import io.lograft.broker.app.process.ProcessIdentity;
+import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.io.NioFileStore;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -8,11 +11,14 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * Stands in for the broker in tests of the commands that start one: it reads its configuration file, answers
+ * Stands in for the broker in tests of the commands that start one: it reads its configuration file, takes its log directory, answers
  * {@code /readyz}, and ends at once when its log directory holds a file "refuse". While there is a file "unready", that
  * is its reason for not being ready.
  */
 public final class StandInBroker {
+    /** The directory's lock would go with this object. */
+    static LogDirectory directory;
+
     private StandInBroker() {}
 
     public static void main(String[] args) throws Exception {
@@ -25,6 +31,10 @@ public final class StandInBroker {
             System.out.println("error: refused for the test");
             System.exit(1);
         }
+        directory = LogDirectory.open(new NioFileStore(logs), "boot");
+        Files.writeString(
+                logs.resolve("broker.pid"),
+                ProcessIdentity.of(ProcessHandle.current()).text());
         String listeners = config.getProperty("listeners");
         int port = Integer.parseInt(listeners.replaceAll(".*http://[^:]*:([0-9]+).*", "$1"));
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,11 +25,11 @@ class FirstCommandsTest {
     Path directory;
 
     @Test
-    void theQuickstartTakesAFileOfTwoLines() throws Exception {
+    void theQuickstartTakesAFileOfTwoLinesAndAvoidsATakenKafkaPort() throws Exception {
         Path file = Files.writeString(directory.resolve("short.log"), "2026-01-01 one\n2026-01-01 two\n");
         String data = directory.resolve("data").toString();
-        String port = Integer.toString(FreePorts.forBrokers(3));
-        try {
+        int port = FreePorts.forBrokers(3);
+        try (ServerSocket otherKafka = new ServerSocket(port + 3, 1, InetAddress.getLoopbackAddress())) {
             Shell.Result result = Shell.asBuilt()
                     .run(
                             Duration.ofMinutes(4),
@@ -38,9 +40,11 @@ class FirstCommandsTest {
                             "--dir",
                             data,
                             "--port",
-                            port);
+                            Integer.toString(port));
 
-            assertThat(result.status()).as(result.toString()).isZero();
+            assertThat(result.bothOrFail())
+                    .contains(
+                            "Port " + otherKafka.getLocalPort() + " is in use by another program, so the Kafka ports");
         } finally {
             Shell.asBuilt().run(Operator.WAIT, "bin/lograft", "local", "stop", "--dir", data);
         }

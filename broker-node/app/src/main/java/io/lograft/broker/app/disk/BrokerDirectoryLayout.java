@@ -27,6 +27,7 @@ import java.util.Optional;
  */
 public final class BrokerDirectoryLayout {
     private static final String SHARED_NAME = "metadata";
+    private static final String PID_FILE = "broker.pid";
 
     private final BrokerConfig config;
 
@@ -149,11 +150,16 @@ public final class BrokerDirectoryLayout {
 
     /** The process that was started last with these directories, if it still runs and has them open. */
     public Optional<ProcessHandle> runningProcess() throws IOException {
+        return runningProcessOf(first());
+    }
+
+    /** The process that was started last with this as its first log directory, if it still runs and has it open. */
+    public static Optional<ProcessHandle> runningProcessOf(Path logDirectory) throws IOException {
         try {
             // ISO-8859-1 decodes any bytes, so a damaged file just names no process and does not block the start.
-            String text = Files.readString(pidFile(), StandardCharsets.ISO_8859_1);
+            String text = Files.readString(logDirectory.resolve(PID_FILE), StandardCharsets.ISO_8859_1);
             Optional<ProcessHandle> named = ProcessIdentity.parse(text).flatMap(ProcessIdentity::find);
-            return named.isPresent() && isInUse() ? named : Optional.empty();
+            return named.isPresent() && isInUse(logDirectory) ? named : Optional.empty();
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
@@ -163,9 +169,9 @@ public final class BrokerDirectoryLayout {
      * Checks the directory's lock. In a copy of a running broker's directory, the PID file names a process that uses
      * the original.
      */
-    private boolean isInUse() throws IOException {
+    private static boolean isInUse(Path logDirectory) throws IOException {
         try {
-            return LogDirectory.isInUse(new NioFileStore(first()));
+            return LogDirectory.isInUse(new NioFileStore(logDirectory));
         } catch (AccessDeniedException othersLock) {
             return true;
         }
@@ -199,7 +205,7 @@ public final class BrokerDirectoryLayout {
     }
 
     private Path pidFile() {
-        return first().resolve("broker.pid");
+        return first().resolve(PID_FILE);
     }
 
     /**
