@@ -129,6 +129,8 @@
     <test.compiler.flags>-XX:TieredStopAtLevel=1 -XX:SweeperThreshold=80</test.compiler.flags>
     <!-- JVM flags for one run. -->
     <test.extra.flags/>
+    <!-- The JDKs that can build Lograft. -->
+    <jdk.range>[25,26)</jdk.range>
   </properties>
 
   <dependencyManagement>
@@ -279,9 +281,10 @@
         <executions>
           <execution>
             <?m2e ignore?>
-            <id>find-jdk</id>
+            <!-- If there is none, Maven prints this id in its error. Its own advice is only to write toolchains.xml. -->
+            <id>needs JDK 25: install openjdk-25-jdk-headless, Homebrew's openjdk@25 or Temurin 25</id>
             <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,26)</version></configuration>
+            <configuration><version>${jdk.range}</version></configuration>
           </execution>
         </executions>
       </plugin>

@@ -52,7 +52,9 @@ WORKDIR /src
 COPY docker/java-runtime.sh docker/
 RUN docker/java-runtime.sh "$JAVA_HOME" /out/java
 COPY . .
-RUN mvn -B -q -T 2 -Dmaven.test.skip=true package -pl tables -am \
+# The text of Maven's settings.xml, for a proxy or a mirror. The image gets nothing of this stage but the files below.
+ARG MAVEN_SETTINGS
+RUN sh docker/build-jars \
     && tar -xzf "$(LOGRAFT_BUILD=never packaging/dist)" -C /out --strip-components=1
 
 FROM common

@@ -66,6 +66,7 @@ services:
         BUILDER: ${BUILDER_IMAGE:-maven:3.9-eclipse-temurin-25}
         BASE: ${BASE_IMAGE:-debian:13-slim}
         LOGRAFT_AOT: ${LOGRAFT_AOT:-on}
+        MAVEN_SETTINGS: ${MAVEN_SETTINGS:-}
     hostname: broker-1
     environment:
       <<: *environment
