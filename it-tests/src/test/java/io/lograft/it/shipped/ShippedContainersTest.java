@@ -33,7 +33,14 @@ class ShippedContainersTest {
         host = new IsolatedHost(directory);
         engine = new IsolatedEngine(host);
         engine.loadBrokerImage();
-        clients = new ClientMatrix(host);
+    }
+
+    /** Installs the clients at their first use, because the gate's test needs none. */
+    private static ClientMatrix clients() throws Exception {
+        if (clients == null) {
+            clients = new ClientMatrix(host);
+        }
+        return clients;
     }
 
     @AfterEach
@@ -54,7 +61,6 @@ class ShippedContainersTest {
     @Test
     void theComposeFileStartsAClusterThatServesEachProtocol() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
-        clients.awaitLeaders(3);
 
         awaitHealth();
         host.run("bin/lograft cluster health --probe --probe-http 1@localhost:7405,2@localhost:7415,3@localhost:7425");
@@ -65,10 +71,10 @@ class ShippedContainersTest {
     @Tag("long")
     void theComposeClusterServesEveryClientThroughEveryBroker() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
-        clients.awaitLeaders(3);
+        clients().awaitLeaders(3);
 
-        clients.runCurl();
-        clients.runClients(3);
+        clients().runCurl();
+        clients().runClients(3);
         awaitHealth();
         host.run("bin/lograft cluster health --probe --probe-http 1@localhost:7405,2@localhost:7415,3@localhost:7425");
         for (int broker = 1; broker <= 3; broker++) {
@@ -78,7 +84,7 @@ class ShippedContainersTest {
         host.run(PrintedBlock.containing("exec broker-1", INSTALL).code());
 
         for (int killed = 1; killed <= 3; killed++) {
-            clients.streamAFile(killed % 3 + 1, "docker kill " + container(killed));
+            clients().streamAFile(killed % 3 + 1, "docker kill " + container(killed));
             host.run("docker start " + container(killed));
             awaitHealth();
         }
@@ -89,8 +95,8 @@ class ShippedContainersTest {
     @Tag("long")
     void twoContainersMaySwapTheirAddresses() throws Exception {
         host.run(PrintedBlock.containing("docker compose", "README.md").code());
-        clients.awaitLeaders(3);
-        clients.runCurl();
+        clients().awaitLeaders(3);
+        clients().runCurl();
         List<String> before = containersByAddress();
 
         host.run("docker kill %1$s %2$s; docker wait %1$s %2$s; docker start %2$s; docker start %1$s"
@@ -98,17 +104,17 @@ class ShippedContainersTest {
 
         assertThat(containersByAddress()).containsExactly(before.get(1), before.get(0), before.get(2));
         awaitHealth();
-        clients.runCurl();
+        clients().runCurl();
     }
 
     @Test
     @Tag("long")
     void theSecureProfileServesTheAdministratorAlone() throws Exception {
         host.run(PrintedBlock.containing("--profile secure", INSTALL).code());
-        clients.awaitLeaders(3);
+        clients().awaitLeaders(3);
 
-        clients.runCurl();
-        clients.runClients(3);
+        clients().runCurl();
+        clients().runClients(3);
         assertTheCommandLineWorks("bin/lograft --security security", "sealed");
 
         assertThat(host.attempt("bin/lograft topic list").err()).contains("UNAUTHENTICATED");
@@ -140,8 +146,8 @@ class ShippedContainersTest {
                 "both are ready",
                 () -> host.run("docker ps -q -f health=healthy").lines().count() == 2);
 
-        clients.awaitLeaders(1);
-        clients.runClients(1);
+        clients().awaitLeaders(1);
+        clients().runClients(1);
         assertTheCommandLineWorks("bin/lograft -b localhost:17400", "second");
 
         assertThat(host.run("bin/lograft topic list"))
