@@ -71,6 +71,9 @@ final class LogFlushTracker {
     /** The flushed offset from which the file of epochs may lack one. Long.MAX_VALUE if it has all that are flushed. */
     private long unwrittenEpochsFrom = Long.MAX_VALUE;
 
+    /** Whether the log was empty at offset 0 when it was opened, and has not been written to since. */
+    private boolean isUnused;
+
     private long names;
     private long durableNames;
     private PartitionFlushRound inFlight;
@@ -88,11 +91,18 @@ final class LogFlushTracker {
         this.flushedBytes = active.sizeBytes();
         this.writtenEpochs = opened.writtenEpochs();
         this.epochMarks = opened.epochMarks();
+        this.isUnused = active.nextOffset() == 0;
     }
 
     /** Must be called before a batch of this epoch is written at this offset. */
     void beforeAppend(int epoch, long offset) throws IOException {
+        isUnused = false;
         epochMarks.beforeAppend(epoch, offset);
+    }
+
+    /** Returns true if the log's files are as empty and as durable as its creation or its recovery has left them. */
+    boolean isUnused() {
+        return isUnused;
     }
 
     long flushedOffset() {
@@ -422,6 +432,7 @@ final class LogFlushTracker {
 
     /** Resets the state for a log that was emptied and restarts at this offset. */
     void startedOver(long offset) throws IOException {
+        isUnused = false;
         epochMarks.startedOver();
         truncateWrittenEpochs(0);
         sealed.clear();

@@ -627,6 +627,15 @@ public final class PartitionLog {
 
     /** Flushes everything, including side files, and closes the log. No flush round may be in flight. */
     public void closeCleanly() throws IOException {
+        if (!flushTracker.isUnused()) {
+            flushEverything();
+        }
+        contents.tail().clear();
+        contents.publish();
+        close();
+    }
+
+    private void flushEverything() throws IOException {
         contents.active().truncateTrailingBytes();
         contents.active().seal();
         PartitionFlushRound round = beginFlush();
@@ -637,9 +646,6 @@ public final class PartitionLog {
         flushTracker.leaveJournal();
         flushTracker.closed(
                 contents.segments(), contents.producers(), contents.epochs().lastEpoch());
-        contents.tail().clear();
-        contents.publish();
-        close();
     }
 
     /** Closes the files as they are; for a failed directory, a deleted partition, and tests of crashes. */
