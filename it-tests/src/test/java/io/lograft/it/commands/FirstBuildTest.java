@@ -20,13 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 class FirstBuildTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String MAVEN_OPTIONS = ".mvn/maven.config";
-    /** Maven cannot connect to this mirror, because no program listens at the port 1. */
-    private static final String CLOSED_MIRROR = """
-            <settings>
-              <localRepository>%s</localRepository>
-              <mirrors><mirror><id>closed</id><mirrorOf>*</mirrorOf><url>http://127.0.0.1:1/</url></mirror></mirrors>
-            </settings>
-            """;
 
     @TempDir
     Path directory;
@@ -152,8 +145,14 @@ class FirstBuildTest {
         assertThat(dist).isDirectoryContaining("glob:**/broker-*.aot").isDirectoryNotContaining("glob:**/training.*");
     }
 
+    /** Maven cannot connect to this mirror, because no program listens at the port 1. */
     private String closedMirror() {
-        return CLOSED_MIRROR.formatted(directory.resolve("repository"));
+        return """
+                <settings>
+                  <localRepository>%s</localRepository>
+                  <mirrors><mirror><id>closed</id><mirrorOf>*</mirrorOf><url>http://127.0.0.1:1/</url></mirror></mirrors>
+                </settings>
+                """.formatted(directory.resolve("repository"));
     }
 
     private static String lastLine(Shell.Result failed) {
