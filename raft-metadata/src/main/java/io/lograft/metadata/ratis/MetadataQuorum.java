@@ -201,7 +201,11 @@ public final class MetadataQuorum implements AutoCloseable {
         restart(damage.getMessage() + ". This voter hands over, and restarts to repair its files");
     }
 
-    /** Returns true if the failure is a shortage. The voter then restarts from its files, as after a crash, and its broker runs on. */
+    /**
+     * Returns true if the failure is a shortage. The voter then restarts from its files, and its broker runs on. That is safe
+     * even after a failed fsync, because a start writes again whatever may be only in the page cache: {@link VoterRecovery}
+     * the newest file of the log, and RocksDB its write-ahead log and manifest.
+     */
     private boolean restartsAfter(Throwable failure) {
         Optional<ResourceShortage> shortage = ResourceShortage.behind(failure);
         shortage.ifPresent(lacking -> restart(failure.getMessage() + " for lack of "

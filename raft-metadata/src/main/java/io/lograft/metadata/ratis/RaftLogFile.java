@@ -24,7 +24,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  *
  * @param firstIndex by the file's name
  * @param lastIndex by the file's name; for the open file, the index before its first
- * @param reachedIndex the highest index that the log has reached, going by the file's name and content
+ * @param reachedIndex the highest index that the log has reached, going by the file's name and content. An unfinished
+ *     write does not count
  * @param entries the intact ones, also those after a damaged one
  * @param wholeBytes the size of the part before the first damage, without the zeros
  */
@@ -45,7 +46,10 @@ record RaftLogFile(
 
     enum Condition {
         WHOLE,
-        /** The open file ends with a part of an entry, as when the power goes while that is written. */
+        /**
+         * The open file ends with an unfinished write, of which a power cut has left any sectors. No entry from the first
+         * missing sector on was acknowledged, because an fsync would have stored that sector too.
+         */
         TORN,
         DAMAGED
     }
@@ -85,6 +89,7 @@ record RaftLogFile(
         List<Entry> entries = new ArrayList<>();
         int wholeBytes = hasHeader ? HEADER.length : 0;
         int wholeCount = 0;
+        int gapEnd = bytes.length;
         for (int at = HEADER.length; at < bytes.length; ) {
             long leastIndex = entries.isEmpty() ? firstIndex : entries.getLast().index() + 1;
             Optional<Entry> entry = entryAt(bytes, at).filter(found -> found.index() >= leastIndex);
@@ -92,23 +97,27 @@ record RaftLogFile(
             if (entry.isPresent() && at == wholeBytes && entry.get().index() == leastIndex) {
                 wholeBytes = next;
                 wholeCount++;
+            } else if (entry.isPresent()) {
+                gapEnd = Math.min(gapEnd, at);
             }
             entry.ifPresent(entries::add);
             at = next;
         }
-        boolean endsWithChangedEntry = wholeCount == entries.size() && isWrittenInFull(bytes, wholeBytes);
-        boolean isDamaged = wholeCount < entries.size()
-                || endsWithChangedEntry
-                || !hasHeader
-                || (!isOpen && wholeCount != lastIndex - firstIndex + 1);
+        long lastWhole = firstIndex + wholeCount - 1;
+        long lastSeen = entries.isEmpty() ? lastWhole : entries.getLast().index();
+        boolean hasChangedEntry = isWrittenInFull(bytes, wholeBytes);
+        boolean isOneWrite = lastSeen == lastWhole
+                || (lastSeen - lastWhole <= RatisPropertiesFactory.UNFLUSHED_ENTRIES_MAX
+                        && lacksSector(bytes, wholeBytes, gapEnd - gapEnd % SECTOR_BYTES));
         Condition condition;
-        if (!isDamaged && isZero(bytes, wholeBytes, bytes.length)) {
-            condition = Condition.WHOLE;
+        if (hasHeader && isZero(bytes, wholeBytes, bytes.length)) {
+            condition = isOpen || lastWhole == lastIndex ? Condition.WHOLE : Condition.DAMAGED;
         } else {
-            condition = isOpen && !isDamaged ? Condition.TORN : Condition.DAMAGED;
+            condition = hasHeader && isOpen && !hasChangedEntry && isOneWrite ? Condition.TORN : Condition.DAMAGED;
         }
-        long lastSeen = entries.isEmpty() ? firstIndex - 1 : entries.getLast().index();
-        long reachedIndex = Math.max(lastIndex, lastSeen + (endsWithChangedEntry ? 1 : 0));
+        long reachedIndex = condition == Condition.DAMAGED
+                ? Math.max(lastIndex, Math.max(lastSeen, lastWhole + (hasChangedEntry ? 1 : 0)))
+                : lastWhole;
         return new RaftLogFile(path, firstIndex, lastIndex, reachedIndex, List.copyOf(entries), condition, wholeBytes);
     }
 
@@ -116,12 +125,18 @@ record RaftLogFile(
     private static boolean isWrittenInFull(byte[] bytes, int start) {
         return frameAt(bytes, start)
                 .filter(frame -> bytes[frame.end() - 1] != 0)
-                .filter(frame -> IntStream.rangeClosed(start / SECTOR_BYTES, (frame.end() - 1) / SECTOR_BYTES)
-                        .noneMatch(sector -> isZero(
+                .filter(frame -> !lacksSector(bytes, start, frame.end()))
+                .isPresent();
+    }
+
+    /** Returns true if this part of the file has only zeros in one of the sectors that it touches. */
+    private static boolean lacksSector(byte[] bytes, int start, int end) {
+        return start < end
+                && IntStream.rangeClosed(start / SECTOR_BYTES, (end - 1) / SECTOR_BYTES)
+                        .anyMatch(sector -> isZero(
                                 bytes,
                                 Math.max(start, sector * SECTOR_BYTES),
-                                Math.min(frame.end(), (sector + 1) * SECTOR_BYTES))))
-                .isPresent();
+                                Math.min(end, (sector + 1) * SECTOR_BYTES)));
     }
 
     private static boolean isZero(byte[] bytes, int start, int end) {

@@ -25,6 +25,7 @@ record RaftRecipientInterceptor(RaftPeerId self) implements ServerInterceptor {
         return new RaftRequestFilter<>(
                 call,
                 next.startCall(call, headers),
+                new Metadata(),
                 request -> headerOf(request)
                         .map(RaftRpcRequestProto::getReplyId)
                         .filter(recipient -> !recipient.equals(self.toByteString()))

@@ -13,13 +13,19 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class RaftRequestFilter<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
+    private final Metadata trailers;
     private final Function<Q, Optional<String>> refusal;
     private boolean isRefused;
 
-    /** {@code refusal} returns the reason to refuse a request, or empty to let it pass. */
-    RaftRequestFilter(ServerCall<Q, ?> call, ServerCall.Listener<Q> next, Function<Q, Optional<String>> refusal) {
+    /** {@code refusal} returns the reason to refuse a request, or empty to let it pass. A refusal has the trailers. */
+    RaftRequestFilter(
+            ServerCall<Q, ?> call,
+            ServerCall.Listener<Q> next,
+            Metadata trailers,
+            Function<Q, Optional<String>> refusal) {
         super(next);
         this.call = call;
+        this.trailers = trailers;
         this.refusal = refusal;
     }
 
@@ -31,7 +37,7 @@ final class RaftRequestFilter<Q> extends SimpleForwardingServerCallListener<Q> {
         Optional<String> reason = refusal.apply(message);
         isRefused = reason.isPresent();
         if (isRefused) {
-            call.close(Status.UNAVAILABLE.withDescription(reason.get()), new Metadata());
+            call.close(Status.UNAVAILABLE.withDescription(reason.get()), trailers);
         } else {
             super.onMessage(message);
         }

@@ -8,17 +8,30 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Keeps those Raft requests from the Raft library (Ratis) that a restarted voter may not serve yet, as its {@link
- * VoterRestartGate} decides. To the sender, the voter is still down. Thread-safe.
+ * VoterRestartGate} decides. To the sender's Ratis, the voter is still down. A trailer tells the sender's gate that it is
+ * reachable. Thread-safe.
  */
 record RaftRestartInterceptor(VoterRestartGateRuntime gate) implements ServerInterceptor {
+    private static final Metadata.Key<String> REFUSED =
+            Metadata.Key.of("lograft-restart-gate", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Returns true if a request has failed because its recipient's gate has refused it. */
+    static boolean hasCaused(Throwable failure) {
+        Metadata trailers = Status.trailersFromThrowable(failure);
+        return trailers != null && trailers.containsKey(REFUSED);
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         AmendedCall<Q, R> amended = new AmendedCall<>(call, gate);
-        return new RaftRequestFilter<>(call, next.startCall(amended, headers), request -> {
+        Metadata trailers = new Metadata();
+        trailers.put(REFUSED, "refused");
+        return new RaftRequestFilter<>(call, next.startCall(amended, headers), trailers, request -> {
             if (request instanceof RequestVoteRequestProto vote) {
                 amended.voteRequest = vote;
             }

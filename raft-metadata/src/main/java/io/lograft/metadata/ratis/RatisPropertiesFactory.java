@@ -20,6 +20,9 @@ final class RatisPropertiesFactory {
     /** An entry has a command and, in some hundred bytes, the identity of its sender. */
     static final int COMMAND_BYTES_MAX = APPEND_BYTES_MAX.getSizeInt() - 1_024;
 
+    /** Ratis fsyncs its log after this many entries, even if more are waiting. */
+    static final int UNFLUSHED_ENTRIES_MAX = 128;
+
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(APPEND_BYTES_MAX.getSize() + 8);
     private static final SizeInBytes MESSAGE_BYTES_MAX = SizeInBytes.valueOf("8MB");
     private static final SizeInBytes SNAPSHOT_CHUNK_BYTES_MAX = SizeInBytes.valueOf("512KB");
@@ -74,6 +77,7 @@ final class RatisPropertiesFactory {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+        RaftServerConfigKeys.Log.setForceSyncNum(properties, UNFLUSHED_ENTRIES_MAX);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // The minimum is low because a voter must be able to restart on a nearly full disk. With less, its log cannot
         // be written.

@@ -1,6 +1,7 @@
 package io.lograft.metadata.ratis;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -96,7 +97,7 @@ final class VoterRecovery {
 
     private void repairLog() throws IOException {
         if (plan.keepsLogFiles()) {
-            truncateIfTorn(survey.log().getLast());
+            storeAgain(survey.log().getLast());
             return;
         }
         Path rebuilt = Files.createDirectories(files.log())
@@ -117,16 +118,22 @@ final class VoterRecovery {
         }
     }
 
-    private void truncateIfTorn(RaftLogFile file) throws IOException {
+    /**
+     * Writes the whole entries of the newest file again, and drops the rest. Ratis counts all entries that it finds as
+     * fsynced, but after a kill or a failed write they may be only in the page cache. An fsync alone would not do, because
+     * Linux marks a page as clean when it has failed to store it. The write is in place, so it needs no free space.
+     */
+    private void storeAgain(RaftLogFile file) throws IOException {
         if (file.condition() == RaftLogFile.Condition.TORN) {
-            LOG.warn(
-                    "{}: the entry after index {} was only partly written, and is truncated",
-                    file.path(),
-                    plan.lastIndex());
-            try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
-                channel.truncate(file.wholeBytes());
-                channel.force(true);
+            LOG.warn("{}: the write after index {} was not finished, and is truncated", file.path(), plan.lastIndex());
+        }
+        ByteBuffer whole = ByteBuffer.wrap(RaftLogFile.contentOf(file.entries()), 0, file.wholeBytes());
+        try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
+            while (whole.hasRemaining()) {
+                channel.write(whole);
             }
+            channel.truncate(file.wholeBytes());
+            channel.force(true);
         }
     }
 

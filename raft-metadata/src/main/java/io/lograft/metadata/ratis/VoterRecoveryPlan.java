@@ -49,7 +49,7 @@ record VoterRecoveryPlan(
                 && !intact.isEmpty()
                 && isWhole(survey.log())
                 && intact.firstKey() <= base.index() + 1
-                && intact.lastKey() == base.index() + entries.size();
+                && survey.log().getLast().reachedIndex() == base.index() + entries.size();
         long firstIndex = keepsLogFiles ? intact.firstKey() : base.index() + 1;
         long reachedIndex = LongStream.concat(
                         survey.log().stream().mapToLong(RaftLogFile::reachedIndex),
@@ -96,7 +96,7 @@ record VoterRecoveryPlan(
         return entries.isEmpty() ? base.term() : entries.getLast().term();
     }
 
-    /** Returns true if the voter had entries that it starts without. A torn last entry does not count. */
+    /** Returns true if the voter had entries that it starts without. Those of an unfinished write do not count. */
     boolean hasLostEntries() {
         return reachedIndex > lastIndex();
     }

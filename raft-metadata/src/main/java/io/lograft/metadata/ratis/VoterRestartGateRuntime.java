@@ -36,7 +36,7 @@ final class VoterRestartGateRuntime implements AutoCloseable {
     private final VoterRestartGate.Doubt doubt;
     private final VoterRestartGate gate;
     private final Map<String, Long> nextQuestionMs = new ConcurrentHashMap<>();
-    private volatile List<BrokerId> awaited = List.of();
+    private volatile String waitReason = "";
     private volatile boolean isClosed;
 
     VoterRestartGateRuntime(Supplier<RaftServerView> raft, VoterRestartGate.Doubt doubt, QuorumTimings timings) {
@@ -72,9 +72,7 @@ final class VoterRestartGateRuntime implements AutoCloseable {
         LastEntry own = lastEntryOf(view.lastEntry().toProto());
         synchronized (this) {
             gate.update(quorum.self(), voters, own, nowMs());
-            awaited = gate.awaited(quorum.self(), voters).stream()
-                    .map(voter -> RaftGroupMapper.brokerOf(RaftPeerId.valueOf(voter)))
-                    .toList();
+            waitReason = describeWait(quorum.self(), voters);
             if (gate.isOpen()) {
                 return true;
             }
@@ -98,8 +96,12 @@ final class VoterRestartGateRuntime implements AutoCloseable {
             }
         } catch (IOException | UncheckedIOException | IllegalStateException failed) {
             LOG.debug("voter {} did not report its progress", voter, failed);
-            // After a failure gRPC may not try the port again for many seconds.
-            if (!isClosed && !isOpen()) {
+            if (RaftRestartInterceptor.hasCaused(failed)) {
+                synchronized (this) {
+                    gate.declined(voter);
+                }
+            } else if (!isClosed && !isOpen()) {
+                // After a failure gRPC may not try the port again for many seconds.
                 view.reconnect(peer);
             }
         } finally {
@@ -157,7 +159,17 @@ final class VoterRestartGateRuntime implements AutoCloseable {
 
     /** Returns why this voter takes no part in elections yet; empty if it does, or only has to catch up. */
     String waitReason() {
-        List<BrokerId> voters = awaited;
+        return waitReason;
+    }
+
+    private String describeWait(String self, Set<String> all) {
+        if (gate.haveAllLostEntries(self, all)) {
+            return "every voter has lost entries of its metadata log. To continue with the copy in the log directories,"
+                    + " see \"lograft metadata recover\"";
+        }
+        List<BrokerId> voters = gate.awaited(self, all).stream()
+                .map(voter -> RaftGroupMapper.brokerOf(RaftPeerId.valueOf(voter)))
+                .toList();
         if (voters.isEmpty()) {
             return "";
         }

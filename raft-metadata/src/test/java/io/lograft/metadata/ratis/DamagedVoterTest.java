@@ -99,6 +99,25 @@ final class DamagedVoterTest {
         }
     }
 
+    /** Ratis truncates a file before it renames it, so a crash in between leaves a name that promises more entries. */
+    @Test
+    void twoVotersThatSeemToHaveLostEntriesContinueWithTheBestLogOnceAllAreReachable() throws Exception {
+        try (FaultyQuorum quorum = new FaultyQuorum(dir, 3, 0)) {
+            commitWithoutVoter3(quorum);
+            for (int id : List.of(1, 2)) {
+                RaftLogFile newest = RaftLogFile.read(
+                        RaftLogFile.listIn(quorum.voters.files(id).log()).getLast());
+                String name = "log_" + newest.firstIndex() + "-" + (newest.reachedIndex() + 5);
+                Files.move(newest.path(), newest.path().resolveSibling(name));
+                quorum.start(id);
+                assertThat(quorum.voters.files(id).lossMark()).exists();
+            }
+            assertThat(quorum.write(1)).isZero();
+
+            quorum.healAndCheck();
+        }
+    }
+
     @Test
     void aDamagedCheckpointIsNotSentAndItsVoterRepairsItself() throws Exception {
         try (FaultyQuorum quorum = new FaultyQuorum(dir, 3, 0)) {

@@ -2,10 +2,12 @@ package io.lograft.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.VoterRestartGate.LastEntry;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Real voters, the steps that a test takes with them, and the promises that must hold afterwards. Each command registers
@@ -78,16 +84,9 @@ final class FaultyQuorum implements AutoCloseable {
     private void submit(MetadataQuorum controller, int count) {
         Map<BrokerId, CompletableFuture<Boolean>> outcomes = new TreeMap<>();
         for (int i = 0; i < count; i++) {
-            BrokerId broker = new BrokerId(++lastCommand);
-            MetadataCommand command = new MetadataCommand.RegisterBroker(
-                    broker,
-                    new UUID(7, lastCommand),
-                    "",
-                    new BrokerAddress("host" + broker, 7400, ""),
-                    List.of(),
-                    false);
+            MetadataCommand command = nextCommand();
             outcomes.put(
-                    broker,
+                    new BrokerId(lastCommand),
                     controller
                             .submit(command)
                             .thenApply(MetadataCommandReply::isOk)
@@ -98,6 +97,12 @@ final class FaultyQuorum implements AutoCloseable {
                 acknowledged.add(broker);
             }
         });
+    }
+
+    private MetadataCommand nextCommand() {
+        BrokerId broker = new BrokerId(++lastCommand);
+        return new MetadataCommand.RegisterBroker(
+                broker, new UUID(7, lastCommand), "", new BrokerAddress("host" + broker, 7400, ""), List.of(), false);
     }
 
     /** Writes until so many commands are acknowledged. */
@@ -120,13 +125,50 @@ final class FaultyQuorum implements AutoCloseable {
         ids.forEach(this::checkListeners);
     }
 
-    /** Drops the end of the store's write-ahead log, which is never fsynced. The voter must be stopped. */
+    /**
+     * Cuts the power of all voters while the last leader sends more entries. Each voter that had its whole log was writing
+     * them, and has not acknowledged any.
+     */
+    void losePowerDuringWrite(Random random) throws IOException {
+        crash(members());
+        Map<Integer, LastEntry> ends = new TreeMap<>();
+        for (int id : members) {
+            VoterRecoveryPlan plan = VoterRecoveryPlan.of(VoterSurvey.of(voters.files(id)));
+            ends.put(id, new LastEntry(plan.lastTerm(), plan.lastIndex()));
+        }
+        LastEntry last = Collections.max(ends.values());
+        List<LogEntryProto> entries = IntStream.rangeClosed(1, random.nextInt(2, 40))
+                .mapToObj(number -> nextEntry(last.term(), last.index() + number))
+                .toList();
+        for (int id : members) {
+            if (ends.get(id).equals(last)) {
+                history.add("unfinished write of " + entries.size() + " entries after " + last + " at " + id);
+                UnfinishedWrite.append(voters.files(id), entries, random);
+            }
+            losePower(id, random);
+        }
+    }
+
+    private LogEntryProto nextEntry(long term, long index) {
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                        .setClientId(ClientId.valueOf(new UUID(7, 7)).toByteString())
+                        .setLogData(ByteString.copyFrom(MetadataCommandCodec.toBytes(nextCommand())))
+                        .setCallId(lastCommand))
+                .build();
+    }
+
+    /** Drops sectors and the end of the store's write-ahead log, which is never fsynced. The voter must be stopped. */
     void losePower(int id, Random random) throws IOException {
         history.add("power cut at " + id);
         Optional<Path> newest = VoterFiles.tree(voters.dir(id).resolve("store")).stream()
                 .filter(file -> file.toString().endsWith(".log"))
                 .max(Comparator.naturalOrder());
         if (newest.isPresent()) {
+            byte[] written = Files.readAllBytes(newest.get());
+            Files.write(newest.get(), UnfinishedWrite.withSectors(written, 0, sector -> random.nextInt(8) > 0));
             VoterDiskFault.cut(newest.get(), random.nextLong(Files.size(newest.get()) + 1));
         }
     }

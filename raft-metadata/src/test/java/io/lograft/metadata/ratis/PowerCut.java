@@ -3,6 +3,7 @@ package io.lograft.metadata.ratis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,7 @@ final class PowerCut implements AutoCloseable {
 
     PowerCut() {
         recording.enable("jdk.FileForce").withoutThreshold().withoutStackTrace();
+        recording.enable("jdk.FileWrite").withoutThreshold().withoutStackTrace();
         recording.start();
     }
 
@@ -38,15 +40,44 @@ final class PowerCut implements AutoCloseable {
         }
     }
 
+    /** Returns how many bytes were written to the file, and forced after that. */
+    long bytesStored(Path file) throws IOException {
+        long written = 0;
+        long stored = 0;
+        for (RecordedEvent event : events()) {
+            if (!file.toString().equals(event.getString("path"))) {
+                continue;
+            }
+            if (isForce(event)) {
+                stored = written;
+            } else {
+                written += event.getLong("bytesWritten");
+            }
+        }
+        return stored;
+    }
+
     private Set<Path> forced() throws IOException {
+        Set<Path> forced = new HashSet<>();
+        for (RecordedEvent event : events()) {
+            if (isForce(event)) {
+                forced.add(named(Path.of(event.getString("path"))));
+            }
+        }
+        return forced;
+    }
+
+    private static boolean isForce(RecordedEvent event) {
+        return event.getEventType().getName().equals("jdk.FileForce");
+    }
+
+    private List<RecordedEvent> events() throws IOException {
         Path events = Files.createTempFile("forced", ".jfr");
         try {
             recording.dump(events);
-            Set<Path> forced = new HashSet<>();
-            for (RecordedEvent event : RecordingFile.readAllEvents(events)) {
-                forced.add(named(Path.of(event.getString("path"))));
-            }
-            return forced;
+            return RecordingFile.readAllEvents(events).stream()
+                    .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                    .toList();
         } finally {
             Files.delete(events);
         }

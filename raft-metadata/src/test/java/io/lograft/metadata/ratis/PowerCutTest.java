@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -95,6 +98,89 @@ final class PowerCutTest {
         overwrite(file, 8 + 2 * 1_520, PAGE - 8 - 2 * 1_520, 0);
         overwrite(file, PAGE + 200, 2 * PAGE, 0);
         assertTornAfterEntry8(file);
+    }
+
+    /** Entries 7 and 8 were fsynced. Tries each subset of the sectors of the other three. */
+    @Test
+    void noOrderOfUnflushedSectorsIsALoss() throws Exception {
+        Path file = openFile();
+        RaftLogFile whole = RaftLogFile.read(file);
+        byte[] written = Arrays.copyOf(Files.readAllBytes(file), whole.wholeBytes() + 50);
+        int flushedBytes = RaftLogFile.contentOf(whole.entries().subList(0, 2)).length;
+        int sectors = written.length / UnfinishedWrite.SECTOR_BYTES - flushedBytes / UnfinishedWrite.SECTOR_BYTES + 1;
+        for (int subset = 0; subset < 1 << sectors; subset++) {
+            int stored = subset;
+            Files.write(
+                    file, UnfinishedWrite.withSectors(written, flushedBytes, sector -> (stored >> sector & 1) == 1));
+
+            VoterRecoveryPlan plan = planWithStoreAt(6, file);
+
+            assertThat(plan.hasLostEntries()).as("sectors %x", subset).isFalse();
+            assertThat(plan.keepsLogFiles()).as("sectors %x", subset).isTrue();
+            assertThat(plan.lastIndex()).as("sectors %x", subset).isGreaterThanOrEqualTo(8);
+        }
+    }
+
+    /** The store has applied the entry, so it was fsynced, and the later ones may have been acknowledged. */
+    @Test
+    void entriesAfterAZeroedSectorStayIfTheStoreHasTheEntryInIt() throws Exception {
+        Path file = openFile();
+        overwrite(file, 2_048, UnfinishedWrite.SECTOR_BYTES, 0);
+
+        VoterRecoveryPlan plan = planWithStoreAt(9, file);
+
+        assertThat(plan.lastIndex()).isEqualTo(11);
+        assertThat(plan.keepsLogFiles()).isFalse();
+    }
+
+    @Test
+    void aZeroedSectorBeforeMoreEntriesThanOneFsyncCoversIsALoss() throws Exception {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        content.write(RaftLogFile.contentOf(List.of()));
+        for (int index = 7; index < 300; index++) {
+            content.write(UnfinishedWrite.stored(
+                    LogEntryProto.newBuilder().setTerm(3).setIndex(index).build()));
+        }
+        Path file = Files.write(dir.resolve("log_inprogress_7"), content.toByteArray());
+        overwrite(file, UnfinishedWrite.SECTOR_BYTES, UnfinishedWrite.SECTOR_BYTES, 0);
+
+        assertThat(planWithStoreAt(6, file).hasLostEntries()).isTrue();
+    }
+
+    private static VoterRecoveryPlan planWithStoreAt(long index, Path file) throws IOException {
+        MetadataStore.Header store = new MetadataStore.Header(
+                new MetadataStore.Position(3, index, index), OptionalLong.empty(), ByteString.EMPTY);
+        return VoterRecoveryPlan.of(new VoterSurvey(
+                Optional.of(store),
+                Optional.empty(),
+                List.of(),
+                List.of(RaftLogFile.read(file)),
+                OptionalLong.of(3),
+                ByteString.EMPTY,
+                List.of()));
+    }
+
+    /**
+     * After a kill, the newest entries may be only in the page cache. After a failed fsync, Linux even counts their pages as
+     * clean, so that another fsync would not store them.
+     */
+    @Test
+    void aStartWritesTheNewestEntriesAgainBeforeTheVoterCountsThem() throws Exception {
+        try (TestVoters voters = new TestVoters(dir, 1, QuorumTimings.single(), LIMITS)) {
+            voters.startAll();
+            write(voters.controller(), 20);
+            Voter self = voters.voter(1).self();
+            voters.stop(1);
+            Path file = newestLogFile();
+            RaftLogFile cached = RaftLogFile.read(file);
+
+            try (PowerCut power = new PowerCut()) {
+                VoterRecovery.recover(voters.files(1), self, List.of(self));
+
+                assertThat(power.bytesStored(file)).isEqualTo(cached.wholeBytes());
+            }
+            assertThat(RaftLogFile.read(file)).isEqualTo(cached);
+        }
     }
 
     @Test

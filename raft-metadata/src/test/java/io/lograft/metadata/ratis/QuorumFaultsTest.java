@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * No fault of one voter's disk changes what the quorum has agreed. Each seed runs real voters through crashes, power
- * cuts, cut links, snapshots and a change of voters. In each round, one voter's disk has one fault. The seed fixes the
- * steps, but not the timing of the threads, so a failure prints the steps.
+ * No fault of one voter's disk changes what the quorum has agreed, and no power cut stops it. Each seed runs real voters
+ * through crashes, power cuts, cut links, snapshots and a change of voters. A power cut stores any of the unflushed sectors.
+ * The seed fixes the steps, but not the timing of the threads, so a failure prints the steps.
  */
 @Isolated
 @Timeout(600)
@@ -54,6 +54,27 @@ final class QuorumFaultsTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aPowerCutAloneNeverStopsTheQuorum(long seed) throws Exception {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        for (int size : List.of(1, 3)) {
+            try (FaultyQuorum quorum =
+                    new FaultyQuorum(dir.resolve("of-" + size), size, FaultyQuorum.ENDLESS_WAIT_MS)) {
+                try {
+                    for (int round = 0; round < ROUNDS; round++) {
+                        quorum.mustWrite(random.nextInt(1, 30));
+                        quorum.losePowerDuringWrite(random);
+                        quorum.healAndCheck();
+                    }
+                } catch (AssertionError | IOException | RuntimeException failed) {
+                    throw new AssertionError("-Dtests.seed=" + seed + " has failed after: " + quorum, failed);
+                }
+            }
+        }
+    }
+
+    /** In each round, one voter's disk has one fault. */
     private static void playRound(FaultyQuorum quorum, Random random) throws Exception {
         int victim = draw(quorum.members(), random);
         quorum.write(random.nextInt(1, 30));
@@ -93,6 +114,21 @@ final class QuorumFaultsTest {
             quorum.crash(order.subList(0, order.size() / 2));
             quorum.write(random.nextInt(1, 50));
         }
+        if (random.nextInt(3) == 0) {
+            quorum.losePowerDuringWrite(random);
+        } else {
+            crashSome(quorum, victim, random);
+        }
+        quorum.strike(victim, draw(List.of(VoterDiskFault.values()), random), random);
+        quorum.links.heal();
+        quorum.start(victim);
+        for (int id : order.subList(0, order.size() / 2)) {
+            quorum.start(id);
+        }
+        quorum.write(random.nextInt(1, 10));
+    }
+
+    private static void crashSome(FaultyQuorum quorum, int victim, Random random) throws IOException {
         List<Integer> crashed = quorum.members().stream()
                 .filter(id -> id == victim || random.nextInt(4) > 0)
                 .toList();
@@ -102,13 +138,6 @@ final class QuorumFaultsTest {
                 quorum.losePower(id, random);
             }
         }
-        quorum.strike(victim, draw(List.of(VoterDiskFault.values()), random), random);
-        quorum.links.heal();
-        quorum.start(victim);
-        for (int id : order.subList(0, order.size() / 2)) {
-            quorum.start(id);
-        }
-        quorum.write(random.nextInt(1, 10));
     }
 
     /** A lagging voter may need the damaged file. The restart at the end finds the damage if nothing else has. */

@@ -6,7 +6,10 @@ import io.lograft.metadata.ratis.VoterRestartGate.Doubt;
 import io.lograft.metadata.ratis.VoterRestartGate.LastEntry;
 import io.lograft.metadata.ratis.VoterRestartGate.Progress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,62 @@ final class VoterRestartGateTest {
         gate.answered("b", new Progress(3, NEW), 100 * WAIT_MS);
         gate.update("a", THREE, OLD, 100 * WAIT_MS);
         assertThat(gate.answer(new Progress(2, OLD))).contains(new Progress(3, NEW));
+    }
+
+    /**
+     * Tries each voter as away, as restarted and as knowing of a loss, and gives the best log to each in turn. While a
+     * voter is away, those that know of a loss do not confirm each other.
+     */
+    @Test
+    void votersThatAreAllReachableContinueWithTheBestLogUnlessAllHaveLostEntries() {
+        for (int size = 2; size <= 5; size++) {
+            for (int combination = 0; combination < Math.pow(3, size); combination++) {
+                for (int best = 0; best < size; best++) {
+                    check(
+                            Integer.toString(combination + (int) Math.pow(3, size), 3)
+                                    .substring(1),
+                            best);
+                }
+            }
+        }
+    }
+
+    /** {@code kinds} has a digit for each voter: 0 is away, 1 has restarted, and 2 knows of a loss. */
+    private static void check(String kinds, int best) {
+        Set<String> voters =
+                IntStream.range(0, kinds.length()).mapToObj(Integer::toString).collect(Collectors.toSet());
+        Map<String, VoterRestartGate> gates = new TreeMap<>();
+        for (int id = 0; id < kinds.length(); id++) {
+            if (kinds.charAt(id) != '0') {
+                gates.put("" + id, gate(kinds.charAt(id) == '1' ? Doubt.RESTART : Doubt.LOSS));
+            }
+        }
+        Function<String, LastEntry> logOf = id -> id.equals("" + best) ? NEW : OLD;
+        for (int round = 0; round < kinds.length(); round++) {
+            gates.forEach((self, gate) -> {
+                gates.forEach((other, asked) -> {
+                    if (!other.equals(self)) {
+                        asked.answer(new Progress(3, logOf.apply(other)))
+                                .ifPresentOrElse(answer -> gate.answered(other, answer, 0), () -> gate.declined(other));
+                    }
+                });
+                gate.update(self, voters, logOf.apply(self), 0);
+            });
+        }
+        long vouching = kinds.chars().filter(kind -> kind == '1').count();
+        gates.forEach((self, gate) -> {
+            String what = "voter " + self + " of " + kinds + ", with the best log at " + best;
+            assertThat(gate.haveAllLostEntries(self, voters)).as(what).isEqualTo(kinds.matches("2+"));
+            if (!kinds.contains("0")) {
+                assertThat(gate.admitsCandidate(NEW)).as(what).isEqualTo(vouching > 0);
+                // Among more than three voters, an entry that only one other voter has cannot have been committed.
+                if (self.equals("" + best) || kinds.length() <= 3) {
+                    assertThat(gate.isOpen()).as(what).isEqualTo(vouching > 0 && self.equals("" + best));
+                }
+            } else if (vouching < kinds.length() / 2) {
+                assertThat(gate.admitsCandidate(NEW)).as(what).isFalse();
+            }
+        });
     }
 
     @Test
