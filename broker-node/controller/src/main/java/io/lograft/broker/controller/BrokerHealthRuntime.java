@@ -79,7 +79,8 @@ final class BrokerHealthRuntime {
                         disk.getOldest(),
                         disk.getOldestMs(),
                         disk.getFsyncMs(),
-                        disk.getFlushedBytesPerSecond()))
+                        disk.getFlushedBytesPerSecond(),
+                        disk.getAwaitsProbe()))
                 .toList();
         List<BrokerId> unreachable =
                 message.getUnreachableList().stream().map(BrokerId::new).toList();

@@ -125,7 +125,10 @@ public final class BrokerHealthEvaluator {
         Set<BrokerId> writing = affected.get(false).stream()
                 .filter(id -> observed.get(id).hasFlushed())
                 .collect(Collectors.toSet());
-        return new SharedSymptomBrake.Census(counted.size(), affected.get(true), affected.get(false), writing);
+        Set<BrokerId> probed = affected.get(false).stream()
+                .filter(id -> observed.get(id).hasPassedProbes())
+                .collect(Collectors.toSet());
+        return new SharedSymptomBrake.Census(counted.size(), affected.get(true), affected.get(false), writing, probed);
     }
 
     private static Stage stage(SharedSymptomBrake brake, SickBrokerDetectionSettings settings) {

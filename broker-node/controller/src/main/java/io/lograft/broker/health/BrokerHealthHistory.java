@@ -51,9 +51,14 @@ final class BrokerHealthHistory {
                         && round.sample().threads().standstillMs() < standstillMsMax);
     }
 
-    /** Returns true if the broker has used its disks. An idle one would not notice a stall of shared storage. */
+    /** Returns true if the broker has used its disks. An idle one shows nothing of how it would bear a load. */
     boolean hasFlushed() {
         return latest().disks().stream().anyMatch(disk -> disk.fsyncMs() >= 0 || disk.flushedBytesPerSecond() > 0);
+    }
+
+    /** Returns true if all disks of the broker have worked after most brokers fell sick. */
+    boolean hasPassedProbes() {
+        return latest().disks().stream().noneMatch(OfDisk::awaitsProbe);
     }
 
     /** Returns the usual time of a disk's operations. On average, one is half done when it is seen. */

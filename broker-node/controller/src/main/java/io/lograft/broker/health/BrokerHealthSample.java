@@ -14,9 +14,16 @@ public record BrokerHealthSample(List<OfDisk> disks, OfThreads threads, OfLinks 
      *
      * @param oldest its oldest running operation in words, such as "an fsync"
      * @param fsyncMs the usual time of its recent fsyncs; -1 if there were too few
+     * @param awaitsProbe the disk has not shown that it works since most brokers fell sick
      */
     public record OfDisk(
-            DirectoryId id, String path, String oldest, long oldestMs, long fsyncMs, long flushedBytesPerSecond) {}
+            DirectoryId id,
+            String path,
+            String oldest,
+            long oldestMs,
+            long fsyncMs,
+            long flushedBytesPerSecond,
+            boolean awaitsProbe) {}
 
     /**
      * The network threads and their process.

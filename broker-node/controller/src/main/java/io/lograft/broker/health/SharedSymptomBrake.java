@@ -7,10 +7,14 @@ import java.util.TreeSet;
 /**
  * Keeps new verdicts from moving anything while most brokers show symptoms that began together. Those probably have one
  * cause, such as shared storage, and no broker is better off. The brake ends if a broker that was writing stays well,
- * because the leaderships then have a place to go. Owned by: controller loop.
+ * because the leaderships then have a place to go. Its disks must also pass a probe, because a broker that has nothing
+ * more to flush looks well even if they hang. Owned by: controller loop.
  */
 final class SharedSymptomBrake {
     private final Set<BrokerId> stayedWell = new TreeSet<>();
+    /** Those of {@code stayedWell} that have passed a probe. They stop probing once the verdicts are enforced. */
+    private final Set<BrokerId> provenWell = new TreeSet<>();
+
     private long appliedUntilMs = Long.MIN_VALUE;
     private long releasedFromMs;
     private boolean isApplied;
@@ -22,13 +26,15 @@ final class SharedSymptomBrake {
      *
      * @param count includes those that have not reported, as after a controller change
      * @param writing those of {@code well} that use their disks
+     * @param probed those of {@code well} whose disks have passed a probe
      */
-    record Census(int count, Set<BrokerId> affected, Set<BrokerId> well, Set<BrokerId> writing) {}
+    record Census(int count, Set<BrokerId> affected, Set<BrokerId> well, Set<BrokerId> writing, Set<BrokerId> probed) {}
 
     void update(Census brokers, long stallMs, long nowMs) {
         if (2 * brokers.affected().size() > brokers.count()) {
             if (nowMs >= appliedUntilMs) {
                 stayedWell.clear();
+                provenWell.clear();
                 stayedWell.addAll(brokers.writing());
                 releasedFromMs = nowMs + 2 * stallMs;
             }
@@ -36,8 +42,10 @@ final class SharedSymptomBrake {
             appliedUntilMs = nowMs + stallMs;
         }
         stayedWell.retainAll(brokers.well());
+        provenWell.addAll(brokers.probed());
+        provenWell.retainAll(stayedWell);
         boolean isShared = nowMs < appliedUntilMs;
-        isApplied = isShared && (stayedWell.isEmpty() || nowMs < releasedFromMs);
+        isApplied = isShared && (provenWell.isEmpty() || nowMs < releasedFromMs);
         mayApply = isShared ? isApplied : 2 * brokers.well().size() < brokers.count();
     }
 

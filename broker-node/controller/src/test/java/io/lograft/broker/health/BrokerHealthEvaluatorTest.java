@@ -36,6 +36,7 @@ final class BrokerHealthEvaluatorTest {
     private ClusterImage image;
     private long nowMs;
     private int exclusions;
+    private boolean awaitsProbe;
     private boolean hasResigned;
 
     BrokerHealthEvaluatorTest() {
@@ -235,6 +236,19 @@ final class BrokerHealthEvaluatorTest {
     }
 
     @Test
+    void nothingMovesToAPeerThatLooksWellBeforeItsDiskHasPassedAProbe() {
+        awaitsProbe = true;
+        disk(1, 0, 2, 0);
+        disk(2, 3_000, 2, 0);
+        disk(3, 3_000, 2, 0);
+        assertThat(after(60_000)).containsExactly("2 HUNG_DISK WIDESPREAD", "3 HUNG_DISK WIDESPREAD");
+
+        awaitsProbe = false;
+        disk(1, 0, 2, 0);
+        assertThat(after(250)).containsExactly("2 HUNG_DISK EXCLUDED", "3 HUNG_DISK EXCLUDED");
+    }
+
+    @Test
     void aSharedStallIsNamedButMovesNothingEvenIfItBeginsAndEndsUnevenlyAndOneBrokerIsIdle() {
         disk(1, 3_000, 2, 0);
         disk(2, 1_500, 2, 0);
@@ -342,7 +356,7 @@ final class BrokerHealthEvaluatorTest {
     }
 
     private void disk(int id, long oldestMs, long fsyncMs, long rate) {
-        OfDisk disk = new OfDisk(directory(id), "/data", "an fsync", oldestMs, fsyncMs, rate);
+        OfDisk disk = new OfDisk(directory(id), "/data", "an fsync", oldestMs, fsyncMs, rate, awaitsProbe);
         vitals.put(id, new BrokerHealthSample(List.of(disk), of(id).threads(), of(id).links(), of(id).commits()));
     }
 

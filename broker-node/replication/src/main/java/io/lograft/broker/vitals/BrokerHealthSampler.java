@@ -6,6 +6,7 @@ import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.replica.SlowCommitTally;
 import io.lograft.broker.replica.runtime.PartitionLoopContext;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.model.BrokerId;
@@ -13,6 +14,7 @@ import io.lograft.proto.v1.BrokerVitals;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +42,7 @@ public final class BrokerHealthSampler {
     /** The parts of the broker that are measured. */
     public record Parts(
             LockedLogDirectories storages,
+            Map<DirectoryId, DiskProbe> probes,
             List<PartitionLoop> loops,
             NetworkThreadInspector threads,
             PeerReachabilityMonitor links) {}
@@ -48,6 +51,7 @@ public final class BrokerHealthSampler {
     private final Parts parts;
     private final Supplier<SickBrokerDetectionSettings> settings;
     private final Supplier<List<HealthVerdict>> ownVerdicts;
+    private final BooleanSupplier areMostBrokersSick;
     private final List<CommitWaitSampler> commitWaits;
     private final NetworkThreadSampler threads;
     private final StalledThreadLogger stacks;
@@ -63,11 +67,13 @@ public final class BrokerHealthSampler {
             EventLoop loop,
             Parts parts,
             Supplier<SickBrokerDetectionSettings> settings,
-            Supplier<List<HealthVerdict>> ownVerdicts) {
+            Supplier<List<HealthVerdict>> ownVerdicts,
+            BooleanSupplier areMostBrokersSick) {
         this.loop = loop;
         this.parts = parts;
         this.settings = settings;
         this.ownVerdicts = ownVerdicts;
+        this.areMostBrokersSick = areMostBrokersSick;
         commitWaits = parts.loops().stream()
                 .map(watched -> new CommitWaitSampler(self, loop, watched, () -> slowMs))
                 .toList();
@@ -102,7 +108,20 @@ public final class BrokerHealthSampler {
         }
         threads.sample(elapsedMs, awakeMs(nowMs), nowMs);
         stacks.review(ownVerdicts.get(), threads, limits.stallMs());
+        probeDisks(nowMs);
         sample();
+    }
+
+    private void probeDisks(long nowMs) {
+        if (areMostBrokersSick.getAsBoolean()) {
+            parts.storages().usable().forEach(storage -> probeOf(storage).probeIfDue(nowMs));
+        } else {
+            parts.probes().values().forEach(DiskProbe::reset);
+        }
+    }
+
+    private DiskProbe probeOf(LockedLogDirectory storage) {
+        return parts.probes().get(storage.directoryId());
     }
 
     /** A pause of the whole process, such as a garbage collection, does not count as a stall of a disk or loop. */
@@ -127,7 +146,8 @@ public final class BrokerHealthSampler {
                     .setOldest(disk.oldest())
                     .setOldestMs(Math.min(awakeMs, disk.oldestMs()))
                     .setFsyncMs(disk.fsyncMs())
-                    .setFlushedBytesPerSecond(disk.flushedBytesPerSecond());
+                    .setFlushedBytesPerSecond(disk.flushedBytesPerSecond())
+                    .setAwaitsProbe(!probeOf(storage).hasPassed());
         }
         threads.addTo(vitals, awakeMs, nowMs);
         addCommitWaits(vitals, nowMs);

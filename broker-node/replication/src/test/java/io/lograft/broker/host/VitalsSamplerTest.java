@@ -8,6 +8,7 @@ import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.vitals.BrokerHealthSampler;
+import io.lograft.broker.vitals.DiskProbe;
 import io.lograft.broker.vitals.NetworkThreadInspector;
 import io.lograft.broker.vitals.NetworkThreadInspector.State;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
@@ -16,9 +17,12 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,10 +33,13 @@ final class VitalsSamplerTest {
     private final SimWorld world = new SimWorld(1, false);
     private final Set<String> held = new HashSet<>();
     private final HostFixture.TestDisk disk = new HostFixture.TestDisk(1);
+    private final Queue<Runnable> flushes = new ArrayDeque<>();
     private BrokerHealthSampler sampler;
     private State stateIfHeld = State.BLOCKED;
     private List<HealthVerdict> verdicts = List.of();
     private int stackCount;
+    private LockedLogDirectory storage;
+    private boolean areMostBrokersSick;
 
     private final class HeldThread implements NetworkThreadInspector {
         @Override
@@ -63,19 +70,45 @@ final class VitalsSamplerTest {
         List<BrokerHealthSampler.PartitionLoop> loops = Stream.of("first", "second")
                 .map(name -> new BrokerHealthSampler.PartitionLoop(threads.loop(name, world.clock()), List.of()))
                 .toList();
+        LockedLogDirectories storages = LockedLogDirectories.open(HostFixture.SELF, List.of(disk));
+        storage = storages.usable().getFirst();
+        DiskProbe probe = new DiskProbe(storage.directory().store(), flushes::add, loop);
         sampler = new BrokerHealthSampler(
                 HostFixture.SELF,
                 loop,
                 new BrokerHealthSampler.Parts(
-                        LockedLogDirectories.open(HostFixture.SELF, List.of(disk)), loops, new HeldThread(), links),
+                        storages, Map.of(storage.directoryId(), probe), loops, new HeldThread(), links),
                 () -> new SickBrokerDetectionSettings(true, 3_000, 100, 15_000),
-                () -> verdicts);
+                () -> verdicts,
+                () -> areMostBrokersSick);
         sampler.start();
         pass(1_000);
     }
 
     private void pass(long ms) {
         world.runUntil(world.nowMs() + ms);
+    }
+
+    @Test
+    void aDiskIsProbedOnlyWhileMostBrokersAreSickAndOneProbeAtATime() throws IOException {
+        List<String> files = storage.directory().store().list("");
+        assertThat(flushes).isEmpty();
+
+        areMostBrokersSick = true;
+        pass(5_000);
+        assertThat(flushes).hasSize(1);
+        assertThat(sampler.sample().getDisks(0).getAwaitsProbe()).isTrue();
+
+        flushes.remove().run();
+        pass(1_000);
+        assertThat(sampler.sample().getDisks(0).getAwaitsProbe()).isFalse();
+        assertThat(storage.directory().store().list("")).isEqualTo(files);
+
+        areMostBrokersSick = false;
+        flushes.remove().run();
+        pass(5_000);
+        assertThat(flushes).isEmpty();
+        assertThat(sampler.sample().getDisks(0).getAwaitsProbe()).isTrue();
     }
 
     @Test

@@ -75,7 +75,6 @@ final class GrayRun {
     private final Set<BrokerId> excluded = new HashSet<>();
     private int exclusions;
     private boolean isOver;
-    private boolean hasLookedWell;
 
     GrayRun(Ailment ailment, long seed, UnaryOperator<MetadataCommand> mistake) {
         this.ailment = ailment;
@@ -173,12 +172,7 @@ final class GrayRun {
                 exclusions++;
             }
         }
-        // A writing broker that has had nothing to flush since cannot notice its hung disk, so leaderships may move to
-        // it.
-        if (ailment == Ailment.ALL_DISKS_HUNG && exclusions > 0 && !isOver) {
-            hasLookedWell |= cluster.machines().stream().anyMatch(SimMachine::looksWell);
-        }
-        if (exclusions > ailment.exclusionsMax && !hasLookedWell) {
+        if (exclusions > ailment.exclusionsMax) {
             throw Invariant.FEW_MOVES.broken(exclusions + " exclusions" + situation());
         }
     }

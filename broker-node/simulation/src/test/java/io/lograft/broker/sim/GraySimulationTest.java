@@ -93,6 +93,13 @@ class GraySimulationTest {
         new GrayRun(Ailment.SECOND_HUNG_DISK, 3, UnaryOperator.identity()).run();
     }
 
+    /** All disks hang, and a follower that has been writing has nothing more to flush. */
+    @Test
+    @Tag("slow")
+    void anIdleFollowerWithAHungDiskGetsNoLeaderships() {
+        new GrayRun(Ailment.ALL_DISKS_HUNG, 2, UnaryOperator.identity()).run();
+    }
+
     @ParameterizedTest
     @EnumSource
     @Tag("long")

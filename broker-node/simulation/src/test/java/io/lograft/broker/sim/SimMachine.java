@@ -27,7 +27,6 @@ public final class SimMachine {
     private int fsyncMinMs = 1;
     private int writeMs;
     private boolean isDiskStuck;
-    private boolean looksWell;
     private boolean areWritesStuck;
     private long clockAheadMs;
 
@@ -228,15 +227,6 @@ public final class SimMachine {
 
     boolean isDiskStuck() {
         return isDiskStuck;
-    }
-
-    void fsyncIsDue() {
-        looksWell = !isDiskStuck;
-    }
-
-    /** Returns true if the broker has been writing, and its last fsync came before the disk got stuck. */
-    boolean looksWell() {
-        return looksWell;
     }
 
     public void healDisk() {

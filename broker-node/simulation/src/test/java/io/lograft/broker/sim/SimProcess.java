@@ -188,9 +188,6 @@ public final class SimProcess implements SimThreads.Processor {
 
     @Override
     public boolean isHeld(String thread) {
-        if (thread.equals("flush")) {
-            machine.fsyncIsDue();
-        }
         return isPaused()
                 || (machine.areSocketsUnread() && thread.startsWith("partition"))
                 || (machine.isDiskStuck()

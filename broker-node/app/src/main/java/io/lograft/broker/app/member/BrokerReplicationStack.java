@@ -44,10 +44,12 @@ import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.BrokerChannelFactory;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.vitals.BrokerHealthSampler;
+import io.lograft.broker.vitals.DiskProbe;
 import io.lograft.broker.vitals.NetworkThreadInspector;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -56,7 +58,9 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ReplicateRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -121,6 +125,7 @@ public final class BrokerReplicationStack {
     private final Settings settings;
     private final ClusterAgreedClock clocks;
     private final EventLoop loop;
+    private final Map<DirectoryId, DiskProbe> diskProbes = new HashMap<>();
     private final BrokerReadiness readiness;
     private final BrokerSession session;
     private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
@@ -214,9 +219,18 @@ public final class BrokerReplicationStack {
         return new BrokerHealthSampler(
                 self,
                 loop,
-                new BrokerHealthSampler.Parts(environment.storages(), watched, environment.inspector(), links),
+                new BrokerHealthSampler.Parts(
+                        environment.storages(), diskProbes, watched, environment.inspector(), links),
                 () -> environment.healthSettings().apply(session.image()),
-                () -> session.image().broker(self).map(BrokerImage::verdicts).orElse(List.of()));
+                () -> session.image().broker(self).map(BrokerImage::verdicts).orElse(List.of()),
+                this::areMostBrokersSick);
+    }
+
+    private boolean areMostBrokersSick() {
+        return session.image().brokers().values().stream()
+                .filter(BrokerImage::isLive)
+                .flatMap(broker -> broker.verdicts().stream())
+                .anyMatch(verdict -> verdict.stage() == HealthVerdict.Stage.WIDESPREAD);
     }
 
     private List<DirectoryReplicaHost> addDirectories(
@@ -236,6 +250,8 @@ public final class BrokerReplicationStack {
             DiskSpaceBudget diskBudget = new DiskSpaceBudget();
             DiskThreads diskThreads = DiskThreads.start(
                     threads, environment.storages().opened().size(), settings.diskReadBytes(), settings.diskReadHeap());
+            diskProbes.put(
+                    storage.directoryId(), new DiskProbe(storage.directory().store(), diskThreads.flushes(), loop));
             ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
                     leaders,
