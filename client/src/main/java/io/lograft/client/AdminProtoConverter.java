@@ -4,6 +4,7 @@ import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.model.AddressText;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.BrokerDescription;
 import io.lograft.proto.v1.CreateTopicsRequest;
@@ -87,7 +88,8 @@ final class AdminProtoConverter {
                 partition.hasReassignment() ? Optional.of(reassignment(partition.getReassignment())) : Optional.empty(),
                 partition.getReplicaStatesList().stream()
                         .map(AdminProtoConverter::replica)
-                        .toList());
+                        .toList(),
+                PartitionWaitReason.named(partition.getWaitReason()));
     }
 
     private static TopicDescription.Reassignment reassignment(PartitionReassignment reassignment) {

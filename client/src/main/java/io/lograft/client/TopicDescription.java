@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.TopicId;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +56,7 @@ public record TopicDescription(
      * @param log empty where the leader did not answer, or was not asked
      * @param reassignment empty where the replicas stay as they are
      * @param replicaStates of the replicas whose brokers answered, by their ids; empty where they were not asked
+     * @param waitReason what the election or the ISR waits for; empty if neither waits, or the broker is older than 0.8.0
      */
     public record Partition(
             int number,
@@ -68,7 +70,38 @@ public record TopicDescription(
             int lastUncleanEpoch,
             Optional<Log> log,
             Optional<Reassignment> reassignment,
-            List<Replica> replicaStates) {
+            List<Replica> replicaStates,
+            Optional<PartitionWaitReason> waitReason) {
+        /** Creates a partition without a reason to wait. */
+        public Partition(
+                int number,
+                int leader,
+                int leaderEpoch,
+                int partitionEpoch,
+                List<Integer> replicas,
+                List<Integer> isr,
+                List<Integer> eligible,
+                List<Integer> doubtful,
+                int lastUncleanEpoch,
+                Optional<Log> log,
+                Optional<Reassignment> reassignment,
+                List<Replica> replicaStates) {
+            this(
+                    number,
+                    leader,
+                    leaderEpoch,
+                    partitionEpoch,
+                    replicas,
+                    isr,
+                    eligible,
+                    doubtful,
+                    lastUncleanEpoch,
+                    log,
+                    reassignment,
+                    replicaStates,
+                    Optional.empty());
+        }
+
         /** Creates a partition without doubtful replicas. */
         public Partition(
                 int number,

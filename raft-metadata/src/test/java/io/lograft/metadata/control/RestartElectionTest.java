@@ -14,6 +14,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.PartitionWaitReason;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +94,35 @@ class RestartElectionTest {
 
         assertThat(waits.dueElections(world.image(), 3 * WAIT_MS)).isEmpty();
         assertThat(waits.dueElections(world.image(), 4 * WAIT_MS)).isPresent();
+    }
+
+    @Test
+    void eachWaitHasAReasonThatIsReportedOnce() {
+        id = world.topic("payments", 1, 3, Map.of("min.insync.replicas", "3"));
+        PartitionWaitTracker waits = new PartitionWaitTracker();
+        assertThat(newReason(waits)).isEmpty();
+
+        world.fence(1, 2, 3);
+        assertThat(newReason(waits)).containsExactly(PartitionWaitReason.WAITING_FOR_MEMBER);
+        world.register(1);
+        assertThat(newReason(waits)).isEmpty();
+        restart(1, COMMITTED_END);
+        assertThat(newReason(waits)).containsExactly(PartitionWaitReason.WAITING_FOR_SPARE_REPORT);
+        restart(2, COMMITTED_END);
+        assertThat(newReason(waits)).containsExactly(PartitionWaitReason.WAITING_FOR_MIN_ISR);
+
+        world.fence(1, 2);
+        for (int broker = 1; broker <= 3; broker++) {
+            world.start(broker, new LostReplica(id, LostReplica.Cause.DISK, -1, 0));
+        }
+        assertThat(newReason(waits)).containsExactly(PartitionWaitReason.WAITING_FOR_OPERATOR);
+    }
+
+    private List<PartitionWaitReason> newReason(PartitionWaitTracker waits) {
+        return waits.newWaits(world.image()).entrySet().stream()
+                .filter(begun -> begun.getValue().contains(id))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     @Test

@@ -4,7 +4,9 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.control.ElectionWaitTracker;
+import io.lograft.metadata.control.PartitionWaitTracker;
 import io.lograft.metadata.control.ReplicationFactorTopUpPlanner;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -36,8 +38,26 @@ final class ControllerPartitionMaintenance {
                 () -> returnLeadership(leaders, loop.clock().nowMs()));
         loop.scheduleEvery(MISSING_REPLICAS_CHECK_MS, this::addMissingReplicas);
         ElectionWaitTracker elections = new ElectionWaitTracker(settings.electionWaitMs());
-        loop.scheduleEvery(
-                ELECTION_CHECK_MS, () -> endWaits(elections, loop.clock().nowMs()));
+        PartitionWaitTracker waits = new PartitionWaitTracker();
+        loop.scheduleEvery(ELECTION_CHECK_MS, () -> {
+            logWaits(waits);
+            endWaits(elections, loop.clock().nowMs());
+        });
+    }
+
+    private void logWaits(PartitionWaitTracker waits) {
+        if (!controller.isController()) {
+            waits.reset();
+            return;
+        }
+        ClusterImage image = controller.image();
+        waits.newWaits(image)
+                .forEach((reason, partitions) -> LOG.info(
+                        "{} in {}, such as {}: {}",
+                        reason,
+                        Amount.of(partitions.size(), "partition"),
+                        image.nameOf(partitions.getFirst()),
+                        reason.description()));
     }
 
     private void endWaits(ElectionWaitTracker elections, long nowMs) {

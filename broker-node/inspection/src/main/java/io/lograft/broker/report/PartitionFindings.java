@@ -9,6 +9,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import java.time.temporal.ChronoUnit;
@@ -84,30 +85,42 @@ final class PartitionFindings {
                 .toList();
         String lastResort = "accept a possible loss: lograft topic elect-leader " + topic.name() + " --partition "
                 + partition.number() + " --unclean";
-        if (awaited.isEmpty()) {
-            add(
-                    Problem.OFFLINE,
-                    new Finding(
-                            "has no leader: no replica that can lead is known to have all acknowledged records",
-                            "look for a failed disk or a lost replica in the logs of its brokers; if a log does not open, stop its broker"
-                                    + " and run lograft log repair; then " + lastResort));
-            return;
+        Finding finding;
+        if (!awaited.isEmpty()) {
+            String reason = restarted.isEmpty()
+                    ? "it waits for broker " + Amount.some(awaited) + ", which had all acknowledged records"
+                    : "broker " + Amount.some(restarted) + " has restarted, and waits for broker "
+                            + Amount.some(awaited) + " to lead or report its log" + endOfWait();
+            finding = new Finding(
+                    reason, "start broker " + Amount.some(awaited) + "; only if that is impossible, " + lastResort);
+        } else if (waitsFor(PartitionWaitReason.WAITING_FOR_SPARE_REPORT)) {
+            finding = Finding.withoutAdvice(PartitionWaitReason.WAITING_FOR_SPARE_REPORT.description());
+        } else {
+            finding = new Finding(
+                    "no replica that can lead is known to have all acknowledged records",
+                    "look for a failed disk or a lost replica in the logs of its brokers; if a log does not open, stop its broker"
+                            + " and run lograft log repair; then " + lastResort);
         }
-        String reason = restarted.isEmpty()
-                ? "it waits for broker " + Amount.some(awaited) + ", which had all acknowledged records"
-                : "broker " + Amount.some(restarted) + " has restarted, and waits for broker " + Amount.some(awaited)
-                        + " to lead or report its log" + endOfWait();
-        add(
-                Problem.OFFLINE,
-                new Finding(
-                        "has no leader: " + reason,
-                        "start broker " + Amount.some(awaited) + "; only if that is impossible, " + lastResort));
+        add(Problem.OFFLINE, new Finding("has no leader: " + finding.what() + nameOfWait(), finding.next()));
     }
 
+    /** A broker of version 0.7.0 or earlier does not say whether the reports suffice. */
     private String endOfWait() {
+        String limit = ", but only for " + ReplicationSettingTable.ELECTION_WAIT.key();
+        if (partition.waitReason().isPresent()) {
+            return waitsFor(PartitionWaitReason.WAITING_FOR_SPARE_REPORT) ? limit : "";
+        }
         return Feature.COMPARED_LOGS.isSupportedAt(cluster.metadataVersion())
-                ? ", but only for " + ReplicationSettingTable.ELECTION_WAIT.key() + " if the reports so far suffice"
+                ? limit + " if the reports so far suffice"
                 : "";
+    }
+
+    private boolean waitsFor(PartitionWaitReason reason) {
+        return partition.waitReason().equals(Optional.of(reason));
+    }
+
+    private String nameOfWait() {
+        return partition.waitReason().map(reason -> " (" + reason + ")").orElse("");
     }
 
     private List<Integer> fenced(Stream<Integer> brokers) {
@@ -118,15 +131,13 @@ final class PartitionFindings {
 
     private void addRefusal() {
         if (topic.isBelowMinimum(partition)) {
-            int minimum = Integer.parseInt(
-                    topic.configs().getOrDefault(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), "1"));
             add(
                     Problem.BELOW_MINIMUM,
                     new Finding(
                             "refuses records with acks=all: " + partition.isr().size() + " of its replicas "
                                     + (partition.isr().size() == 1 ? "is" : "are")
                                     + " in sync, and min.insync.replicas is "
-                                    + minimum,
+                                    + minimum(),
                             "bring one of the missing replicas back, see below"));
         }
         broker(partition.leader())
@@ -136,6 +147,10 @@ final class PartitionFindings {
                         new Finding(
                                 "is led by broker " + leader.id() + ", which has a full disk and may refuse records",
                                 "free space there")));
+    }
+
+    private int minimum() {
+        return Integer.parseInt(topic.configs().getOrDefault(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), "1"));
     }
 
     private void addIfSick(int id) {
@@ -191,10 +206,23 @@ final class PartitionFindings {
                     replica + ", which cannot use one of its log directories",
                     "see lograft broker log-dirs --broker " + id + "; fix the disk, and restart the broker");
         }
+        if (waitsFor(PartitionWaitReason.WAITING_FOR_MIN_ISR)) {
+            return Finding.withoutAdvice(replica + ", which joins the ISR only together with " + companionsOf(id)
+                    + ", because the leader was elected for its log after a restart" + nameOfWait());
+        }
         return missingRecords(id)
                 .map(records -> Finding.withoutAdvice(
                         replica + ", which is " + Amount.of(records, "record") + " behind and catches up"))
                 .orElseGet(() -> Finding.withoutAdvice(replica + ", which has not caught up yet"));
+    }
+
+    /** Names the other followers that must catch up for an ISR of the minimum size. */
+    private String companionsOf(int id) {
+        List<Integer> others = partition.replicas().stream()
+                .filter(other -> other != id && !partition.isr().contains(other))
+                .toList();
+        int needed = minimum() - partition.isr().size() - 1;
+        return (needed < others.size() ? needed + " of the brokers " : "broker ") + Amount.some(others);
     }
 
     private Optional<Long> missingRecords(int id) {

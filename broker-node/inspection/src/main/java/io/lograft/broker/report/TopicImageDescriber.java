@@ -7,7 +7,7 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes a topic for a {@link HealthSnapshot} from the metadata alone, so without logs and throttles. Pure. */
+/** Describes a topic for a {@link HealthSnapshot} from the metadata alone, so without logs, throttles and waits. Pure. */
 public final class TopicImageDescriber {
     private TopicImageDescriber() {}
 

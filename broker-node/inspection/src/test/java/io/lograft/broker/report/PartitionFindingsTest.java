@@ -7,6 +7,7 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
 import io.lograft.metadata.command.Feature;
+import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.TopicId;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class PartitionFindingsTest {
     private static final TopicDescription.Log LOG = new TopicDescription.Log(0, 900, 1_000, 80_000_000);
 
+    private int minimum = 2;
     private int fullDisks;
     private int offlineDisks;
     private boolean isThirdFenced;
@@ -45,7 +47,7 @@ class PartitionFindingsTest {
 
     private List<String> explained(Partition partition) {
         TopicDescription topic = new TopicDescription(
-                "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "2"), false);
+                "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "" + minimum), false);
         List<ClusterDescription.Broker> brokers = List.of(broker(1, 0), broker(2, 0), broker(3, fullDisks));
         ClusterDescription cluster =
                 new ClusterDescription("c", 1, 1, brokers, metadataVersion, 9, List.of(1), 1, 1, 0, 0);
@@ -115,6 +117,53 @@ class PartitionFindingsTest {
 
         metadataVersion--;
         assertThat(explained(offline(List.of(3), List.of(1))).getFirst()).contains("or report its log -> start");
+    }
+
+    @Test
+    void aPartitionWithoutALeaderSaysWhatItWaitsForAndWhetherThatEnds() {
+        Partition restarted = offline(List.of(3), List.of(1));
+        assertThat(explained(waiting(restarted, PartitionWaitReason.WAITING_FOR_SPARE_REPORT))
+                        .getFirst())
+                .as("the other replica's broker runs, but its directory is offline")
+                .endsWith("for one more replica to report its log (WAITING_FOR_SPARE_REPORT)");
+        assertThat(explained(waiting(offline(List.of(), List.of()), PartitionWaitReason.WAITING_FOR_OPERATOR))
+                        .getFirst())
+                .contains("all acknowledged records (WAITING_FOR_OPERATOR) -> ", "--unclean");
+
+        isThirdFenced = true;
+        assertThat(explained(waiting(restarted, PartitionWaitReason.WAITING_FOR_SPARE_REPORT))
+                        .getFirst())
+                .contains("its log, but only for leader.election.wait.ms (WAITING_FOR_SPARE_REPORT) -> start broker 3");
+        assertThat(explained(waiting(restarted, PartitionWaitReason.WAITING_FOR_MEMBER))
+                        .getFirst())
+                .contains("or report its log (WAITING_FOR_MEMBER) -> start broker 3");
+    }
+
+    @Test
+    void aFollowerThatCannotJoinAloneNamesTheMissingOne() {
+        minimum = 3;
+        isThirdFenced = true;
+
+        assertThat(explained(waiting(partition(1, List.of(1)), PartitionWaitReason.WAITING_FOR_MIN_ISR)))
+                .contains("lacks its replica at broker 2, which joins the ISR only together with broker 3, because the"
+                        + " leader was elected for its log after a restart (WAITING_FOR_MIN_ISR)");
+    }
+
+    private static Partition waiting(Partition of, PartitionWaitReason reason) {
+        return new Partition(
+                of.number(),
+                of.leader(),
+                of.leaderEpoch(),
+                of.partitionEpoch(),
+                of.replicas(),
+                of.isr(),
+                of.eligible(),
+                of.doubtful(),
+                of.lastUncleanEpoch(),
+                of.log(),
+                of.reassignment(),
+                of.replicaStates(),
+                Optional.of(reason));
     }
 
     private static Partition offline(List<Integer> eligible, List<Integer> doubtful) {

@@ -23,6 +23,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -217,7 +218,11 @@ final class BrokerStartup implements MetadataImageListener {
                                     reason.get());
                         }
                     }
-                    LOG.info("asking to be unfenced under epoch {}, {} replicas are lost", epoch, lostCount);
+                    LOG.info(
+                            "asking to be unfenced under epoch {}, and reporting the logs of {}, of which {} may be incomplete",
+                            epoch,
+                            Amount.of(lost.size(), "replica"),
+                            lostCount);
                     session.unfence(epoch, lost);
                 });
     }

@@ -4,8 +4,10 @@ import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.control.PartitionWaitTracker;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -86,6 +88,18 @@ public final class ClusterMetadataProtoEncoder {
             description.addPartitions(partition(partition, topic.growth().gapsOf(partition.partition())));
         }
         return description;
+    }
+
+    /** Adds what the partitions wait for. That depends on the brokers too, so a watch of the topic would miss changes. */
+    static TopicDescription topicWithWaits(ClusterImage image, TopicImage topic) {
+        TopicDescription.Builder description = topic(topic);
+        for (PartitionImage partition : topic.partitions()) {
+            PartitionWaitTracker.reasonOf(image, topic, partition)
+                    .ifPresent(reason -> description
+                            .getPartitionsBuilder(partition.partition())
+                            .setWaitReason(reason.name()));
+        }
+        return description.build();
     }
 
     static TopicDescription unknownTopic(String name) {

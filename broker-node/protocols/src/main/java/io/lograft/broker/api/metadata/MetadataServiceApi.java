@@ -148,7 +148,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         List<TopicDescription> topics = new ArrayList<>();
         for (String name : names) {
             topics.add(image.topic(name)
-                    .map(topic -> ClusterMetadataProtoEncoder.topic(topic).build())
+                    .map(topic -> ClusterMetadataProtoEncoder.topicWithWaits(image, topic))
                     .orElseGet(() -> ClusterMetadataProtoEncoder.unknownTopic(name)));
         }
         if (!request.getIncludeLogState()) {

@@ -102,6 +102,18 @@ final class MetadataServiceApiTest {
     }
 
     @Test
+    void aPartitionWithoutALeaderSaysWhatItWaitsFor() {
+        cluster.topic("orders", 1);
+        List.of(1, 2, 3).forEach(cluster::fence);
+        RecordingClient<DescribeTopicsResponse> described = new RecordingClient<>();
+
+        api.describeTopics(DescribeTopicsRequest.newBuilder().addNames("orders").build(), described);
+
+        assertThat(described.only().getTopics(0).getPartitions(0).getWaitReason())
+                .isEqualTo("WAITING_FOR_MEMBER");
+    }
+
+    @Test
     void describesTheCluster() {
         cluster.topic("orders", 6);
         cluster.fence(3);

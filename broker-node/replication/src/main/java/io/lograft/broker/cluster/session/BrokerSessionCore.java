@@ -216,7 +216,8 @@ public final class BrokerSessionCore {
                     .toList();
             registerAgain(
                     Goal.REPORT_PART_OF_LOSSES,
-                    wanted.lost().size() + " replicas are lost, reporting " + lostMax + " of them first",
+                    "the logs of " + wanted.lost().size() + " replicas have to be reported, and one request takes "
+                            + lostMax,
                     effects);
         }
     }
