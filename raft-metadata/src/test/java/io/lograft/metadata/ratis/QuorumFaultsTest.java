@@ -35,6 +35,10 @@ final class QuorumFaultsTest {
     @TempDir
     private Path dir;
 
+    private interface Round {
+        void play(FaultyQuorum quorum, Random random) throws Exception;
+    }
+
     static LongStream seeds() {
         return TestSeeds.of(TestSize.of(1, 6)).stream();
     }
@@ -42,11 +46,28 @@ final class QuorumFaultsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theQuorumComesBackWithAllThatItHasAgreed(long seed) throws Exception {
+        play(seed, seed % 2 == 0 ? 5 : 3, QuorumFaultsTest::strikeOneDisk);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aPowerCutAloneNeverStopsASingleVoter(long seed) throws Exception {
+        play(seed, 1, QuorumFaultsTest::cutPower);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("long")
+    void aPowerCutAloneNeverStopsSeveralVoters(long seed) throws Exception {
+        play(seed, seed % 2 == 0 ? 5 : 3, QuorumFaultsTest::cutPower);
+    }
+
+    private void play(long seed, int voters, Round round) throws Exception {
         Random random = new Random(new SplittableRandom(seed).nextLong());
-        try (FaultyQuorum quorum = new FaultyQuorum(dir, seed % 2 == 0 ? 5 : 3, FaultyQuorum.ENDLESS_WAIT_MS)) {
+        try (FaultyQuorum quorum = new FaultyQuorum(dir, voters, FaultyQuorum.ENDLESS_WAIT_MS)) {
             try {
-                for (int round = 0; round < ROUNDS; round++) {
-                    playRound(quorum, random);
+                for (int count = 0; count < ROUNDS; count++) {
+                    round.play(quorum, random);
                 }
             } catch (AssertionError | IOException | RuntimeException failed) {
                 throw new AssertionError("-Dtests.seed=" + seed + " has failed after: " + quorum, failed);
@@ -54,28 +75,13 @@ final class QuorumFaultsTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void aPowerCutAloneNeverStopsTheQuorum(long seed) throws Exception {
-        Random random = new Random(new SplittableRandom(seed).nextLong());
-        for (int size : List.of(1, 3)) {
-            try (FaultyQuorum quorum =
-                    new FaultyQuorum(dir.resolve("of-" + size), size, FaultyQuorum.ENDLESS_WAIT_MS)) {
-                try {
-                    for (int round = 0; round < ROUNDS; round++) {
-                        quorum.mustWrite(random.nextInt(1, 30));
-                        quorum.losePowerDuringWrite(random);
-                        quorum.healAndCheck();
-                    }
-                } catch (AssertionError | IOException | RuntimeException failed) {
-                    throw new AssertionError("-Dtests.seed=" + seed + " has failed after: " + quorum, failed);
-                }
-            }
-        }
+    private static void cutPower(FaultyQuorum quorum, Random random) throws IOException {
+        quorum.mustWrite(random.nextInt(1, 30));
+        quorum.losePowerDuringWrite(random);
+        quorum.healAndCheck();
     }
 
-    /** In each round, one voter's disk has one fault. */
-    private static void playRound(FaultyQuorum quorum, Random random) throws Exception {
+    private static void strikeOneDisk(FaultyQuorum quorum, Random random) throws Exception {
         int victim = draw(quorum.members(), random);
         quorum.write(random.nextInt(1, 30));
         quorum.copy(victim);
