@@ -73,6 +73,10 @@ public record SimBatch(BatchHeader header, String payload) {
         return batches;
     }
 
+    public static List<SimBatch> decode(List<ByteBuffer> slices) {
+        return slices.stream().flatMap(slice -> decode(slice).stream()).toList();
+    }
+
     private static String text(byte[] value) {
         return new String(value, StandardCharsets.UTF_8);
     }

@@ -475,7 +475,13 @@ public final class SimCluster {
 
     private void readFromTheStart() {
         consumers.forEach(SimConsumer::rewind);
+        transactions.ifPresent(SimTransactions::rewindReaders);
         awaitRest();
+        // Now the cache has all chunks, so one read joins those of several objects.
+        transactions.ifPresent(some -> {
+            some.rewindReaders();
+            awaitRest();
+        });
     }
 
     /** The consumers read their partitions again, and never stay away from now on. */

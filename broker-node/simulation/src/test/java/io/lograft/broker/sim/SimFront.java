@@ -53,7 +53,10 @@ public final class SimFront {
     private final FetchBufferPool buffers = FetchBufferPool.unpooled();
 
     /** What a consumer is told: batches, or a refusal. */
-    public record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchDecision.Refused> refusal) {}
+    public record Fetched(List<SimBatch> batches, Optional<FetchDecision.Refused> refusal) {}
+
+    /** The batches of one or more reads of committed records, as a front collects them for one response. */
+    public record Response(List<ByteBuffer> slices, AbortedBatches aborted, Optional<FetchDecision.Refused> refusal) {}
 
     SimFront(SimCluster cluster, SimProcess process) {
         LocalReplicaRegistry registry = process.member().registry();
@@ -120,22 +123,24 @@ public final class SimFront {
     }
 
     Fetched fetch(PartitionId partition, long offset, int leaderEpoch, int lastReadEpoch) {
-        return fetch(
-                partition,
-                new FetchStartPosition(
-                        offset,
-                        leaderEpoch,
-                        lastReadEpoch,
-                        FetchStartPosition.Style.STREAM,
-                        Isolation.UNCOMMITTED,
-                        clientRack()));
+        FetchStartPosition start = new FetchStartPosition(
+                offset,
+                leaderEpoch,
+                lastReadEpoch,
+                FetchStartPosition.Style.STREAM,
+                Isolation.UNCOMMITTED,
+                clientRack());
+        Response response = fetch(partition, start, List.of(READ_BYTES_MAX));
+        return new Fetched(SimBatch.decode(response.slices()), response.refusal());
     }
 
-    public Fetched fetchCommitted(PartitionId partition, long offset) {
+    /** Reads once for each of these sizes, as long as the batches are at hand. */
+    public Response fetchCommitted(PartitionId partition, long offset, List<Integer> readSizes) {
         return fetch(
                 partition,
                 new FetchStartPosition(
-                        offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED, clientRack()));
+                        offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED, clientRack()),
+                readSizes);
     }
 
     /** A consumer that names a rack is in that of the broker that it asks. */
@@ -143,26 +148,33 @@ public final class SimFront {
         return cluster.readsFromFollowers() ? Integer.toString(process.id()) : "";
     }
 
-    private Fetched fetch(PartitionId partition, FetchStartPosition start) {
+    private Response fetch(PartitionId partition, FetchStartPosition start, List<Integer> readSizes) {
         try (PartitionFetchCursor cursor = reader.openBlocking(partition, start, Runnable::run, () -> {});
                 FetchBufferPool.Loan loan = buffers.loan()) {
             if (!cursor.isValidated()) {
                 throw new AssertionError("no verdict on " + start + " in " + partition);
             }
-            List<SimBatch> batches = new ArrayList<>();
+            List<ByteBuffer> slices = new ArrayList<>();
             AbortedBatches aborted = AbortedBatches.NONE;
-            if (cursor.poll()) {
-                PartitionFetchCursor.Batches read = cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan);
-                read.slices().forEach(slice -> batches.addAll(SimBatch.decode(slice)));
-                aborted = read.aborted();
+            for (int bytesMax : readSizes) {
+                if (cursor.poll()) {
+                    PartitionFetchCursor.Batches read = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+                    // The slices are valid only as long as the loan.
+                    read.slices()
+                            .forEach(slice -> slices.add(ByteBuffer.allocate(slice.remaining())
+                                    .put(slice.duplicate())
+                                    .flip()));
+                    aborted = aborted.and(read.aborted());
+                }
             }
             if (cluster.readsFromFollowers()
                     && !process.replica(partition).core().isLeader()) {
                 checkFollower(partition, start, cursor.refusal());
+                List<SimBatch> batches = SimBatch.decode(slices);
                 cluster.countFollowerBatches(batches.size());
                 batches.forEach(batch -> requireCommitted(partition, batch));
             }
-            return new Fetched(batches, aborted, cursor.refusal());
+            return new Response(slices, aborted, cursor.refusal());
         }
     }
 

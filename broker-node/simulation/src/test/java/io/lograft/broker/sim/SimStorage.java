@@ -225,6 +225,14 @@ public final class SimStorage {
         }
     }
 
+    /** Replaces every disk with an empty one. */
+    public void wipeAll() {
+        for (SimDisk disk : disks) {
+            loseAllOn(disk);
+            disk.wipe();
+        }
+    }
+
     /** True while a log may lie on two disks; this account could not tell then whether the loss of one loses it. */
     boolean isMoving() throws IOException {
         for (SimDisk disk : disks) {

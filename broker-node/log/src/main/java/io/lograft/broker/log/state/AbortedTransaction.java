@@ -1,6 +1,7 @@
 package io.lograft.broker.log.state;
 
 import io.lograft.record.BatchHeader;
+import java.util.List;
 
 /**
  * A transaction that was aborted in one partition.
@@ -18,5 +19,25 @@ public record AbortedTransaction(long producerId, long firstOffset, long markerO
                 && batch.isTransactional()
                 && batch.baseOffset() >= firstOffset
                 && batch.baseOffset() < markerOffset;
+    }
+
+    /**
+     * Returns the parts of these transactions that concern the batches from {@code from} to below {@code end}.
+     *
+     * <p>A log or an object knows the outcomes of its own batches only. A replica that has started over inside a
+     * transaction has a later first offset for it, and after an unclean election the marker may be elsewhere. So each
+     * list must be limited to the batches that it came with, before it is joined with another.
+     *
+     * @param from the base offset of the first of the batches
+     */
+    public static List<AbortedTransaction> within(List<AbortedTransaction> transactions, long from, long end) {
+        return transactions.stream()
+                .filter(each -> each.markerOffset >= from && each.firstOffset < end)
+                .map(each -> new AbortedTransaction(
+                        each.producerId,
+                        Math.max(each.firstOffset, from),
+                        Math.min(each.markerOffset, end),
+                        each.stableOffset))
+                .toList();
     }
 }

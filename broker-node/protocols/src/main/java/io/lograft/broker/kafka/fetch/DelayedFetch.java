@@ -448,12 +448,9 @@ final class DelayedFetch {
                         .ifPresent(why -> fail(position.result, why.code(), Optional.empty(), -1));
             }
             if (position.bytes > 0 && position.result.errorCode() == 0) {
-                position.result.setRecords(new FetchResponseRecords(position.slices, position.bytes));
-                if (!position.aborted.isEmpty()) {
-                    position.result.setAbortedTransactions(abortedIn(position));
-                }
-                bytes += position.bytes;
-                position.cursor.countSent(position.bytes);
+                int sentBytes = setRecords(position);
+                bytes += sentBytes;
+                position.cursor.countSent(sentBytes);
             }
             boolean isQuiet = position.bytes == 0
                     && position.result.errorCode() == 0
@@ -473,13 +470,25 @@ final class DelayedFetch {
         call.respond(response);
     }
 
+    /** Puts the batches that were read into the partition's result, and returns their size. */
+    private static int setRecords(Position position) {
+        if (position.aborted.isEmpty()) {
+            position.result.setRecords(new FetchResponseRecords(position.slices, position.bytes));
+            return position.bytes;
+        }
+        AbortedBatches.Listing listing = position.aborted.listIn(position.slices);
+        position.result.setRecords(new FetchResponseRecords(listing.slices(), listing.sizeBytes()));
+        position.result.setAbortedTransactions(abortedIn(listing));
+        return listing.sizeBytes();
+    }
+
     /**
      * Each entry names the first batch of its transaction in this answer, and the entries are in that order. Kafka sends
      * the offsets at which the transactions began, in the order of their markers. KafkaJS then delivers aborted records,
      * because it takes at most one entry off the front of the list for each record. Other clients read both lists alike.
      */
-    private static List<FetchResponseData.AbortedTransaction> abortedIn(Position position) {
-        return position.aborted.firstAmong(position.slices).stream()
+    private static List<FetchResponseData.AbortedTransaction> abortedIn(AbortedBatches.Listing listing) {
+        return listing.firstBatches().stream()
                 .map(batch -> new FetchResponseData.AbortedTransaction()
                         .setProducerId(batch.producerId())
                         .setFirstOffset(batch.baseOffset()))

@@ -25,9 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -262,7 +260,7 @@ public final class RemoteLogReader implements FetchBatchSource {
         long remoteEnd = Math.min(localStart, partition.log().remote().endOffset());
         List<RemoteChunkCache.Loaded> consumed = new ArrayList<>();
         List<ByteBuffer> slices = new ArrayList<>();
-        Map<Long, AbortedTransaction> abortedByMarker = new TreeMap<>();
+        List<AbortedTransaction> aborted = new ArrayList<>();
         long nextOffset = offset;
         int sizeBytes = 0;
         for (Optional<RemoteChunkCache.Loaded> next = Optional.of(first); next.isPresent(); ) {
@@ -271,7 +269,7 @@ public final class RemoteLogReader implements FetchBatchSource {
             LogReadResult.Batches batches = slice(
                     chunk.batches(), nextOffset, slices.isEmpty() ? limit : new LogReadSizeLimit(room, room), end);
             slices.addAll(batches.slices());
-            chunk.aborted().forEach(aborted -> abortedByMarker.put(aborted.markerOffset(), aborted));
+            aborted.addAll(new ReadCommittedResult(batches, chunk.aborted()).abortedWithinRead());
             nextOffset = batches.nextOffset();
             sizeBytes += batches.sizeBytes();
             if (nextOffset == chunk.nextOffset() || nextOffset >= localStart) {
@@ -289,8 +287,7 @@ public final class RemoteLogReader implements FetchBatchSource {
             consumed.forEach(origin::passed);
             chunks.consumed(consumed, origin, remoteEnd);
         }
-        return new ReadCommittedResult(
-                new LogReadResult.Batches(slices, nextOffset, sizeBytes), List.copyOf(abortedByMarker.values()));
+        return new ReadCommittedResult(new LogReadResult.Batches(slices, nextOffset, sizeBytes), aborted);
     }
 
     /** Whole batches from the one that holds the offset, by the rules of a local read. */

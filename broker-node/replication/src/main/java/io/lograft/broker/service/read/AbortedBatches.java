@@ -1,10 +1,13 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
+import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Identifies the batches of aborted transactions in a {@code read_committed} fetch. Immutable.
@@ -22,20 +26,25 @@ import java.util.TreeMap;
 public final class AbortedBatches {
     public static final AbortedBatches NONE = new AbortedBatches(List.of());
 
+    /** Each is limited to the read that it came with. */
     private final List<AbortedTransaction> transactions;
-    /** By producer id, and then by the offset of the marker. */
-    private final Map<Long, NavigableMap<Long, AbortedTransaction>> byProducer = new HashMap<>();
+
+    /** By producer id, the offset at which each aborted range ends, by its first offset. The ranges do not overlap. */
+    private final Map<Long, NavigableMap<Long, Long>> ranges = new HashMap<>();
 
     private AbortedBatches(List<AbortedTransaction> transactions) {
-        this.transactions = transactions;
-        for (AbortedTransaction transaction : transactions) {
-            byProducer
-                    .computeIfAbsent(transaction.producerId(), id -> new TreeMap<>())
-                    .put(transaction.markerOffset(), transaction);
+        this.transactions = transactions.stream()
+                .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
+                .toList();
+        for (AbortedTransaction transaction : this.transactions) {
+            NavigableMap<Long, Long> own = ranges.computeIfAbsent(transaction.producerId(), id -> new TreeMap<>());
+            boolean continuesLast = !own.isEmpty() && own.lastEntry().getValue() >= transaction.firstOffset();
+            own.merge(continuesLast ? own.lastKey() : transaction.firstOffset(), transaction.markerOffset(), Math::max);
         }
     }
 
-    static AbortedBatches of(List<AbortedTransaction> transactions) {
+    static AbortedBatches of(ReadCommittedResult read) {
+        List<AbortedTransaction> transactions = read.abortedWithinRead();
         return transactions.isEmpty() ? NONE : new AbortedBatches(transactions);
     }
 
@@ -48,37 +57,68 @@ public final class AbortedBatches {
         if (isEmpty() || other.isEmpty()) {
             return isEmpty() ? other : this;
         }
-        Set<AbortedTransaction> both = new HashSet<>(transactions);
-        both.addAll(other.transactions);
-        return new AbortedBatches(List.copyOf(both));
+        return new AbortedBatches(Stream.concat(transactions.stream(), other.transactions.stream())
+                .toList());
     }
 
     /** Returns true if the batch has records of an aborted transaction. Returns false for the abort marker itself. */
     public boolean covers(BatchHeader batch) {
-        AbortedTransaction transaction = nextOf(batch);
-        return transaction != null && transaction.covers(batch);
+        NavigableMap<Long, Long> own = batch.isTransactional() ? ranges.get(batch.producerId()) : null;
+        Map.Entry<Long, Long> range = own == null ? null : own.floorEntry(batch.baseOffset());
+        return range != null && batch.baseOffset() < range.getValue();
     }
 
     /**
-     * The first batch of each aborted transaction among these, in the order of their offsets. That is the marker if no
-     * batch has a record of the transaction.
+     * Batches for a client that filters them itself, with the list by which it does so.
+     *
+     * @param firstBatches the first batch of each aborted transaction among the slices, in the order of their offsets.
+     *     That is the marker if no batch has a record of the transaction
      */
-    public List<BatchHeader> firstAmong(List<ByteBuffer> slices) {
+    public record Listing(List<ByteBuffer> slices, List<BatchHeader> firstBatches) {
+        public int sizeBytes() {
+            return slices.stream().mapToInt(ByteBuffer::remaining).sum();
+        }
+    }
+
+    /**
+     * Lists the aborted transactions among these batches for Kafka's clients. They ignore a producer's batches from a
+     * listed one up to its next abort marker in the same response. An unclean election can take the marker of uploaded
+     * batches, so the listing ends before the first batch that a client would then ignore wrongly.
+     */
+    public Listing listIn(List<ByteBuffer> slices) {
         List<BatchHeader> first = new ArrayList<>();
-        Set<Long> foundMarkerOffsets = new HashSet<>();
+        Set<Long> ignoredProducers = new HashSet<>();
+        List<ByteBuffer> listed = new ArrayList<>();
         for (ByteBuffer slice : slices) {
-            int position = slice.position();
-            while (position < slice.limit()) {
+            for (int position = slice.position(); position < slice.limit(); ) {
                 BatchHeader batch = BatchHeader.read(slice, position);
-                AbortedTransaction next = nextOf(batch);
-                boolean isPart = next != null && (next.covers(batch) || next.markerOffset() == batch.baseOffset());
-                if (isPart && batch.recordCount() > 0 && foundMarkerOffsets.add(next.markerOffset())) {
-                    first.add(batch);
+                if (isAbortMarker(batch, slice, position)) {
+                    if (!ignoredProducers.remove(batch.producerId())) {
+                        first.add(batch);
+                    }
+                } else if (batch.isTransactional() && !batch.isControl() && batch.recordCount() > 0) {
+                    if (covers(batch)) {
+                        if (ignoredProducers.add(batch.producerId())) {
+                            first.add(batch);
+                        }
+                    } else if (ignoredProducers.contains(batch.producerId())) {
+                        listed.add(slice.slice(slice.position(), position - slice.position()));
+                        return new Listing(
+                                listed.stream().filter(ByteBuffer::hasRemaining).toList(), first);
+                    }
                 }
                 position += batch.sizeBytes();
             }
+            listed.add(slice);
         }
-        return first;
+        return new Listing(listed, first);
+    }
+
+    private static boolean isAbortMarker(BatchHeader batch, ByteBuffer slice, int position) {
+        return batch.isControl()
+                && TransactionMarker.read(slice, position)
+                        .filter(marker -> marker.outcome() == TransactionMarker.Outcome.ABORT)
+                        .isPresent();
     }
 
     /** Replaces each aborted batch with an empty one for the same offsets, for readers that do not filter. */
@@ -103,13 +143,5 @@ public final class AbortedBatches {
         }
         shown.removeIf(part -> !part.hasRemaining());
         return shown;
-    }
-
-    /** The first aborted transaction of the batch's producer that ends at or after the batch; null if there is none. */
-    private AbortedTransaction nextOf(BatchHeader batch) {
-        NavigableMap<Long, AbortedTransaction> ofProducer = byProducer.get(batch.producerId());
-        Map.Entry<Long, AbortedTransaction> next =
-                ofProducer == null ? null : ofProducer.ceilingEntry(batch.baseOffset());
-        return next == null ? null : next.getValue();
     }
 }

@@ -336,9 +336,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     private LogReadResult served(long from, ReadCommittedResult committed) {
         outcomes.read(from);
-        if (!committed.aborted().isEmpty()) {
-            aborted = aborted.and(AbortedBatches.of(committed.aborted()));
-        }
+        aborted = aborted.and(AbortedBatches.of(committed));
         return committed.read();
     }
 

@@ -4,6 +4,7 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
@@ -64,6 +65,9 @@ public final class TieringChecker {
 
         /** When a batch was first appended at each offset, in the world's time. */
         final NavigableMap<Long, Long> appendedMs = new TreeMap<>();
+
+        /** Whether readers of committed records were told to ignore each uploaded batch of a transaction. */
+        final Map<SimBatch, Boolean> isIgnored = new HashMap<>();
     }
 
     private final SimCluster cluster;
@@ -80,6 +84,11 @@ public final class TieringChecker {
     /** For each follower, the leader's local start when it asked to follow. */
     private final Map<ReplicaWatch, Long> copiesFrom = new HashMap<>();
 
+    /** The first offsets with which objects list the transaction that a marker aborts. */
+    private final Map<Marker, Set<Long>> firstOffsets = new HashMap<>();
+
+    private record Marker(PartitionId partition, long offset) {}
+
     private long commits;
 
     TieringChecker(SimCluster cluster, MemoryStore bucket) {
@@ -95,6 +104,11 @@ public final class TieringChecker {
 
     public long commits() {
         return commits;
+    }
+
+    /** Returns true if two objects have listed the same aborted transaction with different first offsets. */
+    public boolean hasUnequalAbortedLists() {
+        return firstOffsets.values().stream().anyMatch(offsets -> offsets.size() > 1);
     }
 
     public long remoteEnd(PartitionId partition) {
@@ -135,6 +149,17 @@ public final class TieringChecker {
     /** True for an empty batch in the place of records that an ordinary topic dropped before its uploads began. */
     public boolean isFiller(PartitionId partition, SimBatch batch) {
         return batch.header().recordCount() == 0 && batch.header().nextOffset() <= tier(partition).droppedBelow;
+    }
+
+    /** An uploaded batch keeps its outcome, even if an unclean election takes its marker. */
+    public void readCommitted(PartitionId partition, SimBatch batch, boolean isIgnored) {
+        Tier tier = tier(partition);
+        if (batch.hasRecordsOfTransaction()
+                && batch.header().nextOffset() <= tier.extent.endOffset()
+                && tier.isIgnored.computeIfAbsent(batch, first -> isIgnored) != isIgnored) {
+            throw (isIgnored ? Invariant.NO_LOST_WRITE : Invariant.NO_ABORTED_READ)
+                    .broken("readers of " + name(partition) + " are told different outcomes of " + batch);
+        }
     }
 
     // ---- replicas
@@ -314,6 +339,12 @@ public final class TieringChecker {
             if (verified.add(object.key())) {
                 requireCommitted(pointer.id(), object.key(), cluster.checker()::isCommitted);
                 requireDense(object, object.equals(objects.getFirst()));
+                for (AbortedTransaction aborted :
+                        downloader.index(object).join().aborted()) {
+                    firstOffsets
+                            .computeIfAbsent(new Marker(pointer.id(), aborted.markerOffset()), any -> new HashSet<>())
+                            .add(aborted.firstOffset());
+                }
             }
             next = object.nextOffset();
         }

@@ -6,7 +6,6 @@ import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimCluster;
-import io.lograft.broker.sim.SimDisk;
 import io.lograft.broker.sim.SimMachine;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.SimWorkload;
@@ -214,10 +213,7 @@ class TieringScenarioTest {
             long localStart = cluster.checker().logStart(partition());
             SimMachine follower = cluster.machine(leader().id() % 3 + 1);
             follower.crash();
-            for (SimDisk disk : follower.storage().disks()) {
-                follower.storage().loseAllOn(disk);
-                disk.wipe();
-            }
+            follower.storage().wipeAll();
             follower.start();
             cluster.await(
                     "the first copied records",

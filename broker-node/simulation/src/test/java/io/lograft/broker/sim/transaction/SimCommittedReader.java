@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.transaction;
 
+import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimFront;
@@ -9,8 +10,18 @@ import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Reads the committed records of one partition. Now and then it goes back, so that it also meets compacted files. */
+/**
+ * Reads the committed records of one partition, with reads of any size. Now and then it goes back, so that it also
+ * meets compacted files, objects of different leaders, and a warm cache. It filters each response both as gRPC's front
+ * does and as Kafka's consumer does.
+ */
 final class SimCommittedReader {
     private final SimCluster cluster;
     private final SimWorld world;
@@ -28,6 +39,10 @@ final class SimCommittedReader {
         return position >= cluster.checker().committedEnd(partition);
     }
 
+    void rewind() {
+        position = 0;
+    }
+
     private void poll() {
         PartitionImage image = cluster.partitionImage(partition).orElse(null);
         if (image == null) {
@@ -41,12 +56,15 @@ final class SimCommittedReader {
                         ? image.leader()
                         : world.between(1, cluster.size()));
         if (process != null && process.isAlive() && !process.isPaused() && process.replica(partition) != null) {
-            take(process.front().fetchCommitted(partition, position));
+            List<Integer> readSizes = Stream.generate(() -> 1 << world.between(0, 16))
+                    .limit(world.between(1, 3))
+                    .toList();
+            take(process.front().fetchCommitted(partition, position, readSizes));
         }
         world.after(world.between(5, 150), this::poll);
     }
 
-    private void take(SimFront.Fetched fetched) {
+    private void take(SimFront.Response fetched) {
         fetched.refusal().ifPresent(refused -> {
             if (refused.code() == ErrorCode.STORAGE_ERROR && refused.logEndOffset() < 0) {
                 throw Invariant.R6.broken("a reader at " + position + " is told " + refused);
@@ -55,10 +73,30 @@ final class SimCommittedReader {
                 position = refused.logStartOffset();
             }
         });
-        for (SimBatch batch : fetched.batches()) {
-            cluster.transactionChecker()
-                    .read(partition, batch, fetched.aborted().covers(batch.header()));
+        for (SimBatch batch : SimBatch.decode(fetched.slices())) {
+            check(batch, fetched.aborted().covers(batch.header()));
             position = batch.header().nextOffset();
         }
+        filterAsKafkasConsumer(fetched.aborted().listIn(fetched.slices()));
+    }
+
+    /** Ignores a producer's batches from a listed one up to its next abort marker in the same response. */
+    private void filterAsKafkasConsumer(AbortedBatches.Listing response) {
+        Set<Long> abortedProducers = new HashSet<>();
+        for (SimBatch batch : SimBatch.decode(response.slices())) {
+            BatchHeader header = batch.header();
+            if (response.firstBatches().contains(header)) {
+                abortedProducers.add(header.producerId());
+            }
+            check(batch, abortedProducers.contains(header.producerId()));
+            if (header.isControl() && header.recordCount() > 0 && batch.markerOutcome() == Outcome.ABORT) {
+                abortedProducers.remove(header.producerId());
+            }
+        }
+    }
+
+    private void check(SimBatch batch, boolean isIgnored) {
+        cluster.transactionChecker().read(partition, batch, isIgnored);
+        cluster.tiering().ifPresent(tiering -> tiering.checker().readCommitted(partition, batch, isIgnored));
     }
 }

@@ -192,12 +192,14 @@ final class SimTransactionalProducer {
         }
 
         private void write() {
+            // Only a long transaction spans objects, and the local start of a tiered log.
+            boolean isLong = cluster.tiering().isPresent() && !cluster.isHealed() && world.chance(0.3);
             for (PartitionId partition : partitions) {
                 int delayMs = 0;
-                for (int count = world.between(1, 3); count > 0; count--) {
+                for (int count = world.between(1, isLong ? 40 : 3); count > 0; count--) {
                     Batch batch = nextBatch(partition);
                     unanswered++;
-                    delayMs += world.between(0, 20);
+                    delayMs += world.between(0, isLong ? 100 : 20);
                     world.after(delayMs, () -> produce(batch, 0));
                 }
             }

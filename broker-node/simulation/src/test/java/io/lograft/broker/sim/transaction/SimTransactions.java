@@ -278,6 +278,11 @@ public final class SimTransactions {
         unproven.addAll(producers.keySet());
     }
 
+    /** The readers of committed records begin again at the start of their partitions. */
+    public void rewindReaders() {
+        readers.values().forEach(SimCommittedReader::rewind);
+    }
+
     /** What still hangs, if the partitions are at rest. */
     public Optional<String> unrest() {
         if (!areProducersGone()) {
