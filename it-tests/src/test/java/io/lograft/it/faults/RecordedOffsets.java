@@ -1,7 +1,7 @@
 package io.lograft.it.faults;
 
 import io.lograft.broker.log.directory.InventoryEntry;
-import io.lograft.broker.log.directory.InventoryFile;
+import io.lograft.broker.log.directory.InventoryStore;
 import io.lograft.broker.log.io.NioFileStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,11 +13,9 @@ final class RecordedOffsets {
     private RecordedOffsets() {}
 
     static void change(Path logDirectory, UnaryOperator<InventoryEntry.Offsets> change) throws IOException {
-        NioFileStore store = new NioFileStore(logDirectory);
-        InventoryFile.write(
-                store,
-                InventoryFile.read(store, InventoryFile.NAME).orElseThrow().stream()
-                        .map(entry -> entry.with(change.apply(entry.offsets())))
-                        .toList());
+        InventoryStore inventory = new InventoryStore(new NioFileStore(logDirectory));
+        inventory.rewrite(inventory.read().entries().stream()
+                .map(entry -> entry.with(change.apply(entry.offsets())))
+                .toList());
     }
 }

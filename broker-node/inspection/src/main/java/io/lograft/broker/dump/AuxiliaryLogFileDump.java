@@ -300,12 +300,15 @@ final class AuxiliaryLogFileDump {
 
     private static void inventory(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "inventory", content.length);
-        Optional<List<InventoryEntry>> entries = InventoryFile.parse(content);
-        if (entries.isEmpty()) {
+        Optional<InventoryFile.Content> parsed = InventoryFile.parse(content);
+        if (parsed.isEmpty()) {
             out.problem(path, 0, -1, "version, checksum or count do not fit the " + content.length + " bytes");
             return;
         }
-        for (InventoryEntry entry : entries.get()) {
+        if (parsed.get().hasDamage()) {
+            out.problem(path, parsed.get().intactBytes(), -1, "version, checksum or count of a change do not fit");
+        }
+        for (InventoryEntry entry : parsed.get().entries()) {
             out.content(
                     "inventory-entry",
                     new ListedLog(

@@ -89,6 +89,7 @@ final class RecoveryPlanDump {
             listed.clear();
             InventoryFile.parse(content)
                     .or(() -> InventoryFile.parse(copy))
+                    .map(InventoryFile.Content::entries)
                     .orElse(List.of())
                     .forEach(entry -> listed.put(entry.folder().name(), entry.offsets()));
         }

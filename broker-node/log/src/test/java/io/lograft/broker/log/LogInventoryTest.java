@@ -3,7 +3,9 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.InventoryFile;
+import io.lograft.broker.log.directory.InventoryStore;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
@@ -44,7 +46,8 @@ final class LogInventoryTest {
     @Test
     void noChangedBitOrCutOfTheFileGoesUnnoticed() throws IOException {
         byte[] content = AtomicFileIo.read(disk, InventoryFile.NAME);
-        assertThat(InventoryFile.parse(content)).contains(harness.directory.logs(LogFolder.State.IN_USE));
+        assertThat(InventoryFile.parse(content).map(InventoryFile.Content::entries))
+                .contains(harness.directory.logs(LogFolder.State.IN_USE));
         for (int bit = 0; bit < 8 * content.length; bit++) {
             byte[] changed = content.clone();
             changed[bit / 8] ^= (byte) (1 << (bit % 8));
@@ -73,7 +76,7 @@ final class LogInventoryTest {
         assertThat(harness.log.logEndOffset()).isEqualTo(3);
         assertThat(harness.directory.missingLogs()).isEmpty();
         assertThat(harness.directory.takeWarnings()).hasSize(1);
-        assertThat(InventoryFile.read(disk, InventoryFile.NAME).orElseThrow()).hasSize(1);
+        assertThat(InventoryStore.entriesIn(disk).orElseThrow()).hasSize(1);
     }
 
     @Test
@@ -125,6 +128,38 @@ final class LogInventoryTest {
         assertThat(disk.forces() - before).as("the inventory and its copy").isEqualTo(2);
         assertThat(CheckpointFile.read(disk, "replication-offset-checkpoint")).contains(List.of("orders 0 2"));
         assertThat(CheckpointFile.read(disk, "log-start-offset-checkpoint")).contains(List.of("orders 0 1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {InventoryFile.NAME, InventoryFile.COPY_NAME})
+    void noChangedBitOrCutOfOneFileTakesAnAppendedChange(String file) throws IOException {
+        harness.directory.allowInventoryChanges();
+        for (long start = 2; start <= 3; start++) {
+            harness.log.advanceLogStart(start);
+            harness.checkpoint(3);
+        }
+        List<InventoryEntry> written = harness.directory.logs(LogFolder.State.IN_USE);
+        byte[] content = AtomicFileIo.read(disk, file);
+        assertThat(InventoryFile.parse(content).orElseThrow().blockCount()).isEqualTo(3);
+        for (int bit = 0; bit < 8 * content.length; bit++) {
+            byte[] changed = content.clone();
+            changed[bit / 8] ^= (byte) (1 << (bit % 8));
+            for (byte[] damaged : List.of(changed, Arrays.copyOf(content, bit / 8))) {
+                AtomicFileIo.replace(disk, file, damaged);
+                assertThat(InventoryStore.entriesIn(disk)).as("bit %d", bit).contains(written);
+            }
+        }
+    }
+
+    /** After a restore of older metadata, the cluster may go back to version 0.7.0. */
+    @Test
+    void aStartLeavesOneBlock() throws IOException {
+        harness.directory.allowInventoryChanges();
+        harness.checkpoint(2);
+        restart();
+        assertThat(new InventoryStore(disk).read().isCompact()).isTrue();
+        assertThat(harness.directory.highWatermark(NAME)).isEqualTo(2);
+        assertThat(harness.directory.takeWarnings()).isEmpty();
     }
 
     /** That can follow a restore of older metadata. */

@@ -225,7 +225,10 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
             hosts.onEach(storage -> storage.recordUnfenced("cluster", BROKER_EPOCH));
         }
         if (allowsInventoryFiles) {
-            hosts.onEach(storage -> storage.directory().allowInventoryFile());
+            hosts.onEach(storage -> {
+                storage.directory().allowInventoryFile();
+                storage.directory().allowInventoryChanges();
+            });
         }
         pass(0);
     }

@@ -269,14 +269,18 @@ final class HostedReplicasTest {
         specs.forEach(spec -> broker.replicas.configure(spec, broker.first.id));
         broker.pass(0);
         assertThat(broker.registry.all()).hasSize(specs.size() + 1);
-        List<String> ofOneWrite = List.of("log-inventory.tmp", "log-inventory.tmp");
-        assertThat(opened).filteredOn("log-inventory.tmp"::equals).isEqualTo(ofOneWrite);
+        List<String> ofOneWrite = List.of(InventoryFile.NAME, InventoryFile.COPY_NAME);
+        assertThat(opened)
+                .filteredOn(path -> path.startsWith(InventoryFile.NAME))
+                .isEqualTo(ofOneWrite);
 
         opened.clear();
         broker.held.add("storage");
         specs.forEach(spec -> broker.replicas.remove(spec.id(), spec.name()));
         broker.releaseThreads();
-        assertThat(opened).filteredOn("log-inventory.tmp"::equals).isEqualTo(ofOneWrite);
+        assertThat(opened)
+                .filteredOn(path -> path.startsWith(InventoryFile.NAME))
+                .isEqualTo(ofOneWrite);
         files.crash(FaultyFileStore.Loss.ALL, 0);
         broker.start();
         assertThat(broker.replicas.recovered().resultNow().get(broker.first.id).missing())

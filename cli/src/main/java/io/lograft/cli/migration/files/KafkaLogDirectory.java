@@ -1,5 +1,9 @@
 package io.lograft.cli.migration.files;
 
+import io.lograft.broker.log.LogFolder;
+import io.lograft.broker.log.directory.InventoryEntry;
+import io.lograft.broker.log.directory.InventoryStore;
+import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -153,7 +157,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
 
     /**
      * Reads the log start offsets that lie above the first segment's base. The file has two header lines, then lines of
-     * topic, partition and offset.
+     * topic, partition and offset. In a log directory of Lograft that file may lag, so its inventory counts too.
      */
     private Map<TopicPartition, Long> logStarts() throws IOException {
         Map<TopicPartition, Long> starts = new HashMap<>();
@@ -161,6 +165,12 @@ public final class KafkaLogDirectory implements AutoCloseable {
             String[] words = line.split(" ", -1);
             if (words.length == 3) {
                 starts.put(new TopicPartition(words[0], Integer.parseInt(words[1])), Long.parseLong(words[2]));
+            }
+        }
+        for (InventoryEntry log :
+                InventoryStore.entriesIn(NioFileStore.at(path.toString())).orElse(List.of())) {
+            if (log.state() == LogFolder.State.IN_USE && log.offsets().logStartOffset() >= 0) {
+                starts.put(log.folder().partition(), log.offsets().logStartOffset());
             }
         }
         return starts;

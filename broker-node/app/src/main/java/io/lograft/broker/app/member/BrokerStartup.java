@@ -14,6 +14,7 @@ import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
@@ -26,11 +27,13 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +66,9 @@ final class BrokerStartup implements MetadataImageListener {
     private LogConfig logConfig;
     private long brokerEpoch = -1;
     private long unfencedEpoch = -1;
-    private boolean allowsInventoryFiles;
+
+    /** The formats that the log directories have been allowed to write. */
+    private final Set<Feature> allowedFormats = EnumSet.noneOf(Feature.class);
 
     /** The parts of the broker that follow its registration. */
     record Parts(
@@ -250,10 +255,8 @@ final class BrokerStartup implements MetadataImageListener {
             long epoch = brokerEpoch;
             hosts.onEach(storage -> storage.recordUnfenced(session.clusterId(), epoch));
         }
-        if (unfencedEpoch >= 0 && !allowsInventoryFiles && image.supports(Feature.LOG_INVENTORY)) {
-            allowsInventoryFiles = true;
-            hosts.onEach(storage -> storage.directory().allowInventoryFile());
-        }
+        allowFormat(image, Feature.LOG_INVENTORY, LogDirectory::allowInventoryFile);
+        allowFormat(image, Feature.INVENTORY_CHANGES, LogDirectory::allowInventoryChanges);
         if (own.isPresent() && own.get().isLive() && session.controller().isPresent()) {
             if (readiness.ready()) {
                 LOG.info("broker {} is ready", self);
@@ -264,6 +267,12 @@ final class BrokerStartup implements MetadataImageListener {
                     own.isEmpty()
                             ? "not registered with the controller yet"
                             : own.get().isLive() ? "no session with the controller" : "fenced by the controller");
+        }
+    }
+
+    private void allowFormat(ClusterImage image, Feature format, Consumer<LogDirectory> allow) {
+        if (unfencedEpoch >= 0 && image.supports(format) && allowedFormats.add(format)) {
+            hosts.onEach(storage -> allow.accept(storage.directory()));
         }
     }
 

@@ -156,16 +156,12 @@ final class CheckpointsByName {
         names.retainAll(remaining);
     }
 
-    /** Writes the files that change, for tools. Only the log starts get an fsync, because an import deletes by them. */
+    /** Writes the files that change, for tools, without an fsync. */
     void writeView(List<InventoryEntry> entries) throws IOException {
         for (Kind kind : Kind.values()) {
             Map<TopicPartition, Long> offsets = offsetsOf(kind, entries);
             if (!offsets.equals(written.remove(kind))) {
-                if (kind == Kind.LOG_STARTS) {
-                    CheckpointFile.replace(store, kind.file, linesOf(offsets));
-                } else {
-                    CheckpointFile.replaceWithoutFsync(store, kind.file, linesOf(offsets));
-                }
+                CheckpointFile.replaceWithoutFsync(store, kind.file, linesOf(offsets));
             }
             written.put(kind, offsets);
         }

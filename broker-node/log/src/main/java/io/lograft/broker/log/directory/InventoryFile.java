@@ -1,77 +1,128 @@
 package io.lograft.broker.log.directory;
 
 import io.lograft.broker.log.LogFolder;
-import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
-import io.lograft.broker.log.io.FileStore;
 import io.lograft.model.TopicId;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Reads and writes the file {@code log-inventory} and its copy. The inventory is the only record of a log's start, and
- * of a folder that is gone, so it cannot be rebuilt in full. With the copy, one damaged file costs nothing.
+ * The format of the file {@code log-inventory}: a block with all entries, and then a block for each later write, with
+ * the entries that it has changed. Each block has the layout of a {@link CheckpointFile}. Does no I/O.
  */
 public final class InventoryFile {
-
     public static final String NAME = "log-inventory";
     public static final String COPY_NAME = "log-inventory-copy";
 
     private static final String NO_TOPIC = "-";
+    private static final String GONE = "gone";
     private static final int FIELD_COUNT = 7;
+    private static final Pattern BLOCK_END = Pattern.compile("\ncrc [0-9a-f]{8}\n");
+
+    /** Identifies an entry. A missing log and a log of a later topic may have the same folder. */
+    record Key(Optional<TopicId> topic, LogFolder folder) {
+        static Key of(InventoryEntry entry) {
+            return new Key(entry.topic(), entry.folder());
+        }
+    }
+
+    /**
+     * What a file has up to its first damaged or unfinished block.
+     *
+     * @param intactBytes the size of the blocks before that one
+     * @param hasDamage true if a whole block follows that one, so that it is not an unfinished write
+     */
+    public record Content(List<InventoryEntry> entries, int blockCount, int intactBytes, boolean hasDamage) {}
 
     private InventoryFile() {}
 
-    /** Returns the entries of the file with one of the two names, or empty if it is missing or damaged. */
-    public static Optional<List<InventoryEntry>> read(FileStore store, String name) throws IOException {
-        return store.exists(name) ? parse(AtomicFileIo.readOrEmpty(store, name)) : Optional.empty();
+    /** Returns the content of a file, or empty if its first block is damaged. */
+    public static Optional<Content> parse(byte[] file) {
+        Map<Key, InventoryEntry> entries = new LinkedHashMap<>();
+        // This charset has one character for each byte, so the matches are positions in the file.
+        Matcher ends = BLOCK_END.matcher(new String(file, StandardCharsets.ISO_8859_1));
+        int blockCount = 0;
+        int position = 0;
+        while (ends.find()) {
+            Optional<Map<Key, Optional<InventoryEntry>>> changes =
+                    parseBlock(new String(file, position, ends.end() - position, StandardCharsets.UTF_8));
+            if (changes.isEmpty()) {
+                break;
+            }
+            changes.get().forEach((key, entry) -> entries.compute(key, (same, former) -> entry.orElse(null)));
+            position = ends.end();
+            blockCount++;
+        }
+        return blockCount == 0
+                ? Optional.empty()
+                : Optional.of(new Content(
+                        List.copyOf(entries.values()), blockCount, position, position < file.length && ends.find()));
     }
 
-    /** Returns the entries in a file's content, or empty if it is damaged. */
-    public static Optional<List<InventoryEntry>> parse(byte[] content) {
+    private static Optional<Map<Key, Optional<InventoryEntry>>> parseBlock(String block) {
         try {
-            // Formatting the entries again checks the checksum, which other files of this layout may lack.
-            return CheckpointFile.parse(new String(content, StandardCharsets.UTF_8))
-                    .map(lines -> lines.stream().map(InventoryFile::parseLine).toList())
-                    .filter(entries -> Arrays.equals(format(entries), content));
+            return CheckpointFile.parse(block).map(lines -> {
+                Map<Key, Optional<InventoryEntry>> changes = new LinkedHashMap<>();
+                for (String line : lines) {
+                    String[] fields = line.split(" ", FIELD_COUNT);
+                    Key key = parseKey(fields);
+                    changes.put(
+                            key,
+                            fields[2].equals(GONE)
+                                    ? Optional.empty()
+                                    : Optional.of(new InventoryEntry(key.folder(), key.topic(), parseOffsets(fields))));
+                }
+                return changes;
+            });
         } catch (IllegalArgumentException damaged) {
             return Optional.empty();
         }
     }
 
-    private static InventoryEntry parseLine(String line) {
-        String[] fields = line.split(" ", FIELD_COUNT);
+    private static Key parseKey(String[] fields) {
         LogFolder folder = LogFolder.parse(fields.length == FIELD_COUNT ? fields[FIELD_COUNT - 1] : "")
-                .orElseThrow(() -> new IllegalArgumentException("no folder in the line " + line));
-        return new InventoryEntry(
-                folder,
-                fields[0].equals(NO_TOPIC) ? Optional.empty() : Optional.of(TopicId.parse(fields[0])),
-                new InventoryEntry.Offsets(
-                        Long.parseLong(fields[3]), Long.parseLong(fields[4]), Long.parseLong(fields[5])));
+                .orElseThrow(() -> new IllegalArgumentException("no folder in the line " + String.join(" ", fields)));
+        return new Key(fields[0].equals(NO_TOPIC) ? Optional.empty() : Optional.of(TopicId.parse(fields[0])), folder);
     }
 
-    /** Replaces the file and then its copy, durably. After a crash in between, either content is valid. */
-    public static void write(FileStore store, List<InventoryEntry> entries) throws IOException {
-        byte[] content = format(entries);
-        AtomicFileIo.replace(store, NAME, content);
-        AtomicFileIo.replace(store, COPY_NAME, content);
+    private static InventoryEntry.Offsets parseOffsets(String[] fields) {
+        return new InventoryEntry.Offsets(
+                Long.parseLong(fields[3]), Long.parseLong(fields[4]), Long.parseLong(fields[5]));
     }
 
-    private static byte[] format(List<InventoryEntry> entries) {
-        return CheckpointFile.format(entries.stream().map(InventoryFile::lineOf).toList())
-                .getBytes(StandardCharsets.UTF_8);
+    /** Returns the first block of a file with these entries. */
+    static byte[] format(List<InventoryEntry> entries) {
+        return blockOf(entries.stream().map(InventoryFile::lineOf).toList());
+    }
+
+    /** Returns the block that adds, replaces or removes these entries. An empty value removes its entry. */
+    static byte[] formatChanges(Map<Key, Optional<InventoryEntry>> changes) {
+        List<String> lines = new ArrayList<>();
+        changes.forEach((key, entry) -> lines.add(
+                entry.map(InventoryFile::lineOf).orElseGet(() -> lineOf(key, GONE, InventoryEntry.Offsets.UNKNOWN))));
+        return blockOf(lines);
+    }
+
+    private static byte[] blockOf(List<String> lines) {
+        return CheckpointFile.format(lines).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String lineOf(InventoryEntry entry) {
-        InventoryEntry.Offsets offsets = entry.offsets();
-        return entry.topic().map(TopicId::toString).orElse(NO_TOPIC) + " "
-                + entry.folder().partition().partition()
-                + " " + nameOf(entry.state()) + " " + offsets.recoveryPoint() + " " + offsets.highWatermark()
-                + " " + offsets.logStartOffset() + " " + entry.folder().name();
+        return lineOf(Key.of(entry), nameOf(entry.state()), entry.offsets());
+    }
+
+    private static String lineOf(Key key, String state, InventoryEntry.Offsets offsets) {
+        return key.topic().map(TopicId::toString).orElse(NO_TOPIC) + " "
+                + key.folder().partition().partition()
+                + " " + state + " " + offsets.recoveryPoint() + " " + offsets.highWatermark()
+                + " " + offsets.logStartOffset() + " " + key.folder().name();
     }
 
     /** Returns a state as the file spells it, such as {@code in-use}. */

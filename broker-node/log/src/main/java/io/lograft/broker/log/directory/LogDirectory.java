@@ -151,6 +151,11 @@ public final class LogDirectory implements AutoCloseable {
         inventory.allowConversion();
     }
 
+    /** Lets writes append to the inventory. Call it only once the cluster cannot go back to version 0.7.0. */
+    public void allowInventoryChanges() {
+        inventory.allowAppends();
+    }
+
     public LastStop lastStop() {
         return lastStop;
     }
@@ -384,7 +389,7 @@ public final class LogDirectory implements AutoCloseable {
             putCheckpoint(each.getKey(), each.getValue());
         }
         inventory.write();
-        inventory.writeView();
+        inventory.writeViewIfDue();
     }
 
     /** Returns a log's last checkpointed high watermark, but no offset beyond a later truncation. Returns 0 if there is none. */
@@ -524,6 +529,7 @@ public final class LogDirectory implements AutoCloseable {
      */
     public void closeCleanly() throws IOException {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");
+        inventory.writeView();
         journals.closeCleanly(partitionDirectories());
         if (isLossKnown) {
             AtomicFileIo.replaceText(store, CLEAN, bootId);

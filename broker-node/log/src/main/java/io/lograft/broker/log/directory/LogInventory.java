@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The logs of one log directory, with their topic ids, folders and checkpoints. It is kept in memory, and changes share
@@ -34,9 +36,15 @@ import java.util.TreeMap;
  * again after the restore of an older backup.
  */
 final class LogInventory {
+    /** Up to this many logs, the view by name follows each checkpoint. */
+    private static final int SMALL_VIEW_ENTRIES = 1_000;
+
+    /** A larger view is written once this part of its entries has changed. */
+    private static final int VIEW_CHANGES_PART = 4;
 
     private final FileStore store;
     private final MetaPropertiesFile meta;
+    private final InventoryStore files;
     private final CheckpointsByName byName;
     private final Map<LogFolder.State, Map<String, InventoryEntry>> present = new EnumMap<>(LogFolder.State.class);
     private final List<InventoryEntry> missing = new ArrayList<>();
@@ -47,8 +55,16 @@ final class LogInventory {
 
     private boolean isSurveyed;
     private boolean mayConvert;
-    private boolean isChanged;
-    private boolean isViewStale = true;
+    private boolean mayAppend;
+
+    /** The entries that have changed since the last write. An empty value stands for an entry that is gone. */
+    private final Map<InventoryFile.Key, Optional<InventoryEntry>> changes = new LinkedHashMap<>();
+
+    /** Whether the stored inventory may differ in more than {@link #changes}. */
+    private boolean needsRewrite;
+
+    /** The number of changes that the view by name lacks. */
+    private int changesSinceView = Integer.MAX_VALUE;
     /** The folders of logs and copies that the stored inventory lacks. */
     private final Set<LogFolder> unwritten = new HashSet<>();
     /** Whether the stored inventory lists a log or copy that is gone. */
@@ -60,6 +76,7 @@ final class LogInventory {
     LogInventory(FileStore store, MetaPropertiesFile meta) throws IOException {
         this.store = store;
         this.meta = meta;
+        this.files = new InventoryStore(store);
         this.byName = new CheckpointsByName(store);
         for (LogFolder.State state : LogFolder.State.values()) {
             present.put(state, new TreeMap<>());
@@ -71,16 +88,15 @@ final class LogInventory {
     }
 
     private void readInventoryFiles() throws IOException {
-        Optional<List<InventoryEntry>> first = InventoryFile.read(store, InventoryFile.NAME);
-        Optional<List<InventoryEntry>> copy = InventoryFile.read(store, InventoryFile.COPY_NAME);
-        stored = first.or(() -> copy).orElse(List.of());
-        isChanged = first.isEmpty() || !first.equals(copy);
-        if (first.isEmpty() && copy.isEmpty()) {
+        InventoryStore.Stored read = files.read();
+        stored = read.entries();
+        needsRewrite = !read.isCompact();
+        if (read.damaged().size() == 2 && stored.isEmpty()) {
             warnings.add(InventoryFile.NAME + " and its copy are missing or damaged, and are rebuilt from the folders;"
                     + " deleted records of a log's first segment may be readable again");
-        } else if (first.isEmpty() || copy.isEmpty()) {
-            warnings.add((first.isEmpty() ? InventoryFile.NAME : InventoryFile.COPY_NAME)
-                    + " is missing or damaged, and is restored from its twin");
+        } else {
+            read.damaged()
+                    .forEach(name -> warnings.add(name + " is missing or damaged, and is restored from its twin"));
         }
     }
 
@@ -98,13 +114,13 @@ final class LogInventory {
         result.present()
                 .forEach(entry -> present.get(entry.state()).put(entry.folder().name(), entry));
         missing.addAll(result.missing());
-        isChanged |= !meta.hasInventory() || !stored.equals(all());
+        needsRewrite |= !meta.hasInventory() || !stored.equals(all());
         // The stored entries may be those of an interrupted change, until they are written again.
-        hasStaleEntries = isChanged && meta.hasInventory();
+        hasStaleEntries = needsRewrite && meta.hasInventory();
         result.present().stream()
                 .filter(entry -> entry.offsets().equals(InventoryEntry.Offsets.UNKNOWN))
                 .forEach(entry -> unwritten.add(entry.folder()));
-        isWriteDue = isChanged;
+        isWriteDue = needsRewrite;
         stored = List.of();
         isSurveyed = true;
     }
@@ -172,13 +188,29 @@ final class LogInventory {
     synchronized void put(InventoryEntry entry) throws IOException {
         survey();
         InventoryEntry before = present.get(entry.state()).put(entry.folder().name(), entry);
-        isChanged |= !entry.equals(before);
         if (before == null && !entry.state().isSetAside()) {
             unwritten.add(entry.folder());
-            missing.removeIf(gone -> gone.topic().isPresent()
+            removeMissing(gone -> gone.topic().isPresent()
                     ? gone.id().equals(entry.id())
                     : gone.folder().equals(entry.folder()));
         }
+        if (!entry.equals(before)) {
+            Optional.ofNullable(before).ifPresent(this::noteGone);
+            note(entry);
+        }
+    }
+
+    private void note(InventoryEntry entry) {
+        changes.put(InventoryFile.Key.of(entry), Optional.of(entry));
+    }
+
+    private void noteGone(InventoryEntry entry) {
+        changes.put(InventoryFile.Key.of(entry), Optional.empty());
+    }
+
+    private boolean removeMissing(Predicate<InventoryEntry> isRemoved) {
+        missing.stream().filter(isRemoved).forEach(this::noteGone);
+        return missing.removeIf(isRemoved);
     }
 
     /** Looks at a folder again, which an operator may have fixed or added, and returns its entry. */
@@ -196,8 +228,9 @@ final class LogInventory {
 
     synchronized void remove(LogFolder folder) throws IOException {
         survey();
-        if (present.get(folder.state()).remove(folder.name()) != null) {
-            isChanged = true;
+        InventoryEntry removed = present.get(folder.state()).remove(folder.name());
+        if (removed != null) {
+            noteGone(removed);
             if (!folder.state().isSetAside()) {
                 unwritten.remove(folder);
                 noteStaleEntry();
@@ -206,14 +239,13 @@ final class LogInventory {
     }
 
     synchronized void forgetMissing() throws IOException {
-        if (!missing().isEmpty()) {
-            missing.clear();
+        survey();
+        if (removeMissing(any -> true)) {
             noteStaleEntry();
         }
     }
 
     private void noteStaleEntry() {
-        isChanged = true;
         hasStaleEntries = true;
         isWriteDue = true;
     }
@@ -224,8 +256,8 @@ final class LogInventory {
             // The log is opened again with these checkpoints, and takes them for durable.
             write();
         }
-        isChanged = true;
         if (mayBeReadByName()) {
+            needsRewrite = true;
             List<InventoryEntry> afterwards = all();
             afterwards.remove(entry);
             afterwards.add(entry.movedTo(to));
@@ -241,7 +273,10 @@ final class LogInventory {
             throw failed;
         }
         present.get(entry.state()).remove(entry.folder().name());
-        present.get(to.state()).put(to.name(), entry.movedTo(to));
+        noteGone(entry);
+        Optional.ofNullable(present.get(to.state()).put(to.name(), entry.movedTo(to)))
+                .ifPresent(this::noteGone);
+        note(entry.movedTo(to));
         if (unwritten.remove(entry.folder())) {
             unwritten.add(to);
         }
@@ -252,6 +287,11 @@ final class LogInventory {
     /** Lets the next write convert the directory. */
     synchronized void allowConversion() {
         mayConvert = true;
+    }
+
+    /** Lets later writes append their changes to the inventory file. */
+    synchronized void allowAppends() {
+        mayAppend = true;
     }
 
     private boolean mayBeReadByName() {
@@ -265,24 +305,24 @@ final class LogInventory {
     /** Writes all changes, durably. */
     synchronized void write() throws IOException {
         survey();
-        if (!isChanged && !isConverting()) {
+        if (changes.isEmpty() && !needsRewrite && !isConverting()) {
             return;
         }
-        List<InventoryEntry> entries = all();
-        if (meta.hasInventory()) {
-            InventoryFile.write(store, entries);
+        if (meta.hasInventory() && (needsRewrite || !mayAppend || !files.tryAppend(changes))) {
+            files.rewrite(all());
         }
         if (mayBeReadByName()) {
-            byName.write(entries);
+            byName.write(all());
         }
         if (isConverting()) {
-            InventoryFile.write(store, entries);
+            files.rewrite(all());
             meta.recordInventory();
         }
-        isChanged = false;
+        changesSinceView = Math.clamp((long) changesSinceView + changes.size(), 1, Integer.MAX_VALUE);
+        changes.clear();
+        needsRewrite = false;
         hasStaleEntries = false;
         isWriteDue = false;
-        isViewStale = true;
         unwritten.clear();
     }
 
@@ -306,15 +346,23 @@ final class LogInventory {
         }
     }
 
+    /** Brings the view by name up to date after a {@link #write}, if that costs in proportion to the changes. */
+    synchronized void writeViewIfDue() throws IOException {
+        int count = present.values().stream().mapToInt(Map::size).sum();
+        if (count <= SMALL_VIEW_ENTRIES || changesSinceView >= count / VIEW_CHANGES_PART) {
+            writeView();
+        }
+    }
+
     /** Brings the view by name up to date after a {@link #write}, as far as the disk has room. */
     synchronized void writeView() throws IOException {
         try {
-            if (meta.hasInventory() && isViewStale) {
+            if (meta.hasInventory() && changesSinceView > 0) {
                 byName.writeView(all());
-                isViewStale = false;
+                changesSinceView = 0;
             }
         } catch (DiskFullException full) {
-            isViewStale = true;
+            changesSinceView = Integer.MAX_VALUE;
         }
     }
 }

@@ -33,6 +33,11 @@ final class MetaPropertiesFile {
         }
     }
 
+    /** Returns true if the directory is marked as converted. It does not verify the file, which may be Kafka's. */
+    static boolean isConverted(FileStore store) throws IOException {
+        return AtomicFileIo.readText(store, META).contains("\n" + INVENTORY_KEY + "=");
+    }
+
     private void parse(String text) throws IOException {
         Properties fields = new Properties();
         try {

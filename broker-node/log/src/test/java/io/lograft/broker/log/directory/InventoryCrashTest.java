@@ -100,6 +100,9 @@ final class InventoryCrashTest {
             mayConvert |= random.nextInt(25) == 0;
             if (mayConvert) {
                 directory.allowInventoryFile();
+                if (random.nextInt(4) == 0) {
+                    directory.allowInventoryChanges();
+                }
             }
             isExcused = entry -> false;
             TopicPartition name = NAMES.get(random.nextInt(NAMES.size()));
