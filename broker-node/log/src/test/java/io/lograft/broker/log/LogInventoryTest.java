@@ -109,7 +109,7 @@ final class LogInventoryTest {
         harness.log.abandon();
         String folder = harness.directory
                 .setAsideLogs()
-                .add(NAME, ID.topic(), LogFolder.State.DAMAGED)
+                .add(LogFolder.inUse(NAME), ID.topic(), LogFolder.State.DAMAGED, 0)
                 .orElseThrow()
                 .name();
         harness.directory.writeRemovals();

@@ -326,7 +326,7 @@ final class LogJournalTest {
     void aJournalIsKeptForALogThatIsSetAside() throws IOException {
         write(logs, "second");
         recover(0);
-        directory.setAsideLogs().add(name(1), LogHarness.ID, LogFolder.State.DAMAGED);
+        directory.setAsideLogs().add(LogFolder.inUse(name(1)), LogHarness.ID, LogFolder.State.DAMAGED, 0);
         for (int i = 2; i < LOGS; i++) {
             directory.deletePartition(name(i), LogHarness.ID);
         }

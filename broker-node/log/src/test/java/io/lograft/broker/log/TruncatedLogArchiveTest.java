@@ -67,16 +67,14 @@ final class TruncatedLogArchiveTest {
             log.appendAsLeader(Batches.of(1_000, "new"), 6, 1_000);
             log.abandon();
 
-            assertThat(directory.setAsideLogs().awaitingReview())
-                    .singleElement()
-                    .satisfies(folder -> assertThat(new KeptLogReader(store)
-                                    .read(folder.name(), 5, 1)
-                                    .batches())
-                            .isEqualTo(last.batches()));
-            assertThat(directory.setAsideLogs().keepDamaged(LogHarness.NAME, LogHarness.ID, 5))
-                    .isEmpty();
-            assertThat(directory.setAsideLogs().keepDamaged(LogHarness.NAME, LogHarness.ID, 6))
-                    .hasSize(1);
+            assertThat(directory.setAsideLogs().find()).singleElement().satisfies(found -> {
+                assertThat(new KeptLogReader(store)
+                                .read(found.folder().name(), 5, 1)
+                                .batches())
+                        .isEqualTo(last.batches());
+                assertThat(found.folder().state()).isEqualTo(LogFolder.State.DAMAGED);
+                assertThat(found.lastEpoch()).isEqualTo(5);
+            });
         }
     }
 }

@@ -14,6 +14,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
+import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.replica.PartitionReplica;
@@ -111,8 +112,6 @@ public final class DirectoryReplicaHost {
     private final Executor recoveryThreads;
     private final Map<EventLoop, PartitionLoopContext> contexts = new HashMap<>();
     private final DeletedLogPurger purger;
-    private final DamagedLogTracker setAsideLogs;
-    private final UnclaimedLogTracker unclaimedLogs;
     private final ReplicaCheckpointWriter checkpoints;
     private final ParallelLogCreator logCreator;
     private final JournalFlushBatcher journal;
@@ -147,8 +146,6 @@ public final class DirectoryReplicaHost {
         recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
         purger = new DeletedLogPurger(directory.store(), setup.threads().workers("purge", 1));
         logCreator = new ParallelLogCreator(storage, setup.threads().helpers("new-log", ParallelLogCreator.THREADS));
-        setAsideLogs = new DamagedLogTracker(directory, this::unlessClosed, purger, dependencies);
-        unclaimedLogs = new UnclaimedLogTracker(directory, this::unlessClosed, purger, dependencies);
         checkpoints = new ReplicaCheckpointWriter(directory, this::unlessClosed, dependencies, running);
         journal = new JournalFlushBatcher(setup.settings().journal(), dependencies);
         for (EventLoop loop : setup.loops().all()) {
@@ -175,8 +172,7 @@ public final class DirectoryReplicaHost {
                     directory.beginWriting();
                     journal.begin(directory);
                     new FutureReplicas(directory.store()).markUnfinishedForDeletion();
-                    setAsideLogs.find();
-                    unclaimedLogs.find();
+                    directory.setAsideLogs().find();
                     return RecoveredLogs.recover(directory, config, clock, round("opened"));
                 })
                 .thenCompose(Function.identity())
@@ -200,7 +196,7 @@ public final class DirectoryReplicaHost {
         return FileIoTask.supply(storage, () -> {
             requireOpen();
             List<InventoryEntry> logs =
-                    unclaimedLogs.reclaim(image, found.logs().keySet());
+                    SetAsideLogKeeper.reclaim(directory, image, found.logs().keySet());
             for (InventoryEntry log : logs) {
                 found.open(log, () -> directory.openReclaimed(log, config, clock.wallMs()));
                 log.id().map(found.logs()::get).ifPresent(opened -> recovered.put(opened.name(), opened));
@@ -411,7 +407,8 @@ public final class DirectoryReplicaHost {
             awaitingRoom.clear();
             stalledRefills = Set.of();
         } else {
-            stalledRefills = setAsideLogs.folders().values().stream()
+            stalledRefills = directory.setAsideLogs().known().stream()
+                    .map(SetAsideLogs.Log::id)
                     .filter(id ->
                             replica(id).filter(ReplicaRuntime::isCopyingStalled).isPresent())
                     .collect(Collectors.toSet());
@@ -423,39 +420,29 @@ public final class DirectoryReplicaHost {
         return stalledRefills.contains(id);
     }
 
-    /** Executes {@link ReplicaLifecycleEffect.SetAside}. */
-    CompletableFuture<Void> setAside(TopicPartition name, PartitionId id) {
-        setAsideLogs.expect(id);
-        return removeLog(() -> {
-            abandonIdleLog(name);
-            setAsideLogs.add(name, id, LogFolder.State.DAMAGED);
-        });
+    /**
+     * Frees the name of a closed log by a step that sets it aside, on the storage thread. The log of a former topic is
+     * deleted instead. The steps that wait together share a write of the inventory.
+     */
+    CompletableFuture<Void> takeOutOfUse(TopicPartition name, PartitionId id, FileIoTask.Step setAside) {
+        return write(() -> {
+                    if (directory
+                            .find(name)
+                            .flatMap(InventoryEntry::id)
+                            .orElse(id)
+                            .equals(id)) {
+                        abandonIdleLog(name);
+                        setAside.run();
+                    } else {
+                        deleteNow(name, id.topic());
+                    }
+                })
+                .thenCompose(removed -> write(directory::writeRemovals));
     }
 
-    /** Executes {@link ReplicaLifecycleEffect.Delete} for a log that other replicas may need, by setting it aside first. */
-    CompletableFuture<Void> deleteAfterReview(TopicPartition name, PartitionId id) {
-        return deleteLater(name, id, () -> setAsideLogs.add(name, id, LogFolder.State.REMOVED));
-    }
-
-    /** Executes {@link ReplicaLifecycleEffect.Delete} for a log that the metadata merely lacks, by setting it aside first. */
-    CompletableFuture<Void> deleteAfterDelay(TopicPartition name, PartitionId id) {
-        return deleteLater(name, id, () -> unclaimedLogs.add(name, id, clock.wallMs()));
-    }
-
-    private CompletableFuture<Void> deleteLater(TopicPartition name, PartitionId id, FileIoTask.Step setAside) {
-        return removeLog(() -> {
-            if (directory.find(name).flatMap(InventoryEntry::id).orElse(id).equals(id)) {
-                abandonIdleLog(name);
-                setAside.run();
-            } else {
-                deleteNow(name, id.topic());
-            }
-        });
-    }
-
-    /** Runs a step that takes a log out of use. The steps that wait together share a write of the inventory. */
-    private CompletableFuture<Void> removeLog(FileIoTask.Step step) {
-        return write(step).thenCompose(removed -> write(directory::writeRemovals));
+    /** Removes the files of deleted logs in the background. On the storage thread. */
+    void purgeDeletedLogs() {
+        purger.begin();
     }
 
     /** Lists the folders with a partition's log on which no replica runs. Fails until recovery has stopped changing them. */
@@ -471,14 +458,6 @@ public final class DirectoryReplicaHost {
                     .collect(Collectors.toSet());
             return directory.setAsideLogs().repairSources(id, inUse);
         });
-    }
-
-    DamagedLogTracker setAsideLogs() {
-        return setAsideLogs;
-    }
-
-    UnclaimedLogTracker unclaimedLogs() {
-        return unclaimedLogs;
     }
 
     // ---- moves between directories
@@ -520,11 +499,21 @@ public final class DirectoryReplicaHost {
 
     /** Deletes the complete copies of these replicas. */
     void dropCopies(Predicate<PartitionId> isUnwanted) {
+        forEachCopy(isUnwanted, this::dropCopy);
+    }
+
+    /** A change of a move's complete copy. */
+    interface CopyStep {
+        void run(InventoryEntry copy) throws IOException;
+    }
+
+    /** Runs a step on the storage thread for each complete copy of these replicas. */
+    void forEachCopy(Predicate<PartitionId> isMeant, CopyStep step) {
         unlessClosed(() -> {
             try {
                 for (InventoryEntry copy : directory.logs(LogFolder.State.COPY)) {
-                    if (copy.id().filter(isUnwanted).isPresent()) {
-                        dropCopy(copy);
+                    if (copy.id().filter(isMeant).isPresent()) {
+                        step.run(copy);
                     }
                 }
             } catch (IOException failed) {

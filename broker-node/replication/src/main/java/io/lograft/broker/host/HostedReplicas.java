@@ -12,9 +12,10 @@ import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent.BlockedReason;
 import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.host.life.ReplicaRenamePlanner;
-import io.lograft.broker.host.repair.SetAsideLogReview;
 import io.lograft.broker.log.CorruptLogException;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -24,14 +25,13 @@ import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.Deletion;
+import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +65,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             interceptors;
     private final DirectoryAssignmentSender requests;
     private final ReplicaLogDirectoryChooser chooser;
+    private final SetAsideLogKeeper keeper;
     private final Map<TopicPartition, Hosted> lifecycles = new LinkedHashMap<>();
     /** Publishes {@link ReplicaLifecycle#hasUnusableFiles} to other threads. */
     private final Set<TopicPartition> withUnusableFiles = ConcurrentHashMap.newKeySet();
@@ -72,12 +73,8 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     private final CompletableFuture<Map<DirectoryId, RecoveredLogs>> recovered = new CompletableFuture<>();
     private final ReplicaRenamePlanner renames = new ReplicaRenamePlanner(this::lifecycle);
 
-    /** The logs that a whole image lacks, until they are set aside or assigned again. */
-    private final Set<ReplicaLocation> unclaimed = new HashSet<>();
-
     private final Queue<ReplicaRenamePlanner.Step> dueSteps = new ArrayDeque<>();
     private boolean isTakingSteps;
-    private boolean isAdmitted;
     private volatile Repairs repairs = new Repairs() {};
 
     /** Later changes of the metadata are left to the next start. */
@@ -101,6 +98,8 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                 hosts,
                 () -> locationsIn(State.CHOOSING, State.OPENING, State.WAITING_FOR_ROOM),
                 this::on);
+        this.keeper = new SetAsideLogKeeper(
+                controller, loop, hosts, (directory, log, inSync) -> repairs.isNeeded(directory, log, inSync));
     }
 
     // ---- events
@@ -161,12 +160,11 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     @Override
     public void imageReplaced(ClusterImage image) {
-        if (UnclaimedLogTracker.appliesIn(image)) {
-            lifecycles.values().stream()
-                    .flatMap(hosted -> hosted.life().locationsWithFiles().stream())
-                    .filter(location -> !isAssigned(location, image))
-                    .forEach(unclaimed::add);
-        }
+        keeper.lackedBy(
+                image,
+                lifecycles.values().stream()
+                        .flatMap(hosted -> hosted.life().locationsWithFiles().stream())
+                        .filter(location -> !isAssigned(location, image)));
     }
 
     private boolean isAssigned(ReplicaLocation location, ClusterImage image) {
@@ -179,41 +177,29 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     @Override
     public void topicRemoved(TopicId topic) {
-        for (LogDirectoryRegistry.Host host : isStopping ? List.<LogDirectoryRegistry.Host>of() : hosts.usable()) {
-            host.replicas().setAsideLogs().drop(topic);
-            host.replicas().unclaimedLogs().deleteOf(topic);
-        }
+        keeper.topicRemoved(topic);
     }
 
     /** Deletes the logs that have been unclaimed since this time or longer, unless deletions are paused. */
     public void deleteUnclaimedUpTo(long wallMs) {
-        if (isAdmitted && !isStopping && controller.image().deletionGate().allows(Deletion.UNUSED_LOGS)) {
-            hosts.usable().forEach(host -> host.replicas().unclaimedLogs().deleteUpTo(wallMs, controller.image()));
-        }
+        keeper.expireUpTo(wallMs);
     }
 
     @Override
     public void removeUnknown(Map<PartitionId, DirectoryId> known) {
-        isAdmitted = true;
         for (TopicPartition name : List.copyOf(lifecycles.keySet())) {
             on(name, new ReplicaLifecycleEvent.Admitted(known));
             renames.admitted(name);
         }
-        for (LogDirectoryRegistry.Host host : hosts.usable()) {
-            if (UnclaimedLogTracker.appliesIn(controller.image())) {
-                host.replicas()
-                        .unclaimedLogs()
-                        .addCopies(id -> !known.containsKey(id), loop.clock().wallMs());
-            }
-            host.replicas().dropCopies(id -> !host.id().equals(known.get(id)));
-        }
-        repairs.reviewSetAsideLogs();
+        keeper.admitted(known.keySet());
+        hosts.usable()
+                .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
     }
 
     @Override
     public void configure(DesiredReplicaState spec, DirectoryId directory) {
         if (!isStopping) {
-            unclaimed.remove(new ReplicaLocation(spec.id(), directory));
+            keeper.claimed(new ReplicaLocation(spec.id(), directory));
             renames.wanted(new ReplicaLifecycleEvent.Wanted(spec, directory));
             runSteps(List.of());
         }
@@ -239,8 +225,11 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         /** Asks a partition's other replicas to compact up to this offset, and tells the local one how far they are. */
         default void requestCompaction(PartitionId id, long offset) {}
 
-        /** Has the logs that are set aside deleted once no replica needs them. Called on the metadata loop. */
-        default void reviewSetAsideLogs() {}
+        /** Yields true if a log that is set aside has an intact batch in a damaged range of one of these replicas. */
+        default CompletableFuture<Boolean> isNeeded(
+                DirectoryId directory, SetAsideLogs.Log log, List<BrokerId> inSync) {
+            return CompletableFuture.completedFuture(true);
+        }
     }
 
     /** Sets the handler for damaged ranges. Must be called before the first replica runs. */
@@ -285,10 +274,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
             @Override
             public void logSetAside() {
-                loop.execute(() -> hosts.find(directory)
-                        .ifPresent(host -> host.replicas()
-                                .setAsideLogs()
-                                .findAgain(() -> loop.execute(repairs::reviewSetAsideLogs))));
+                loop.execute(() -> hosts.find(directory).ifPresent(keeper::findAgain));
             }
         };
     }
@@ -337,11 +323,6 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         } else {
             withUnusableFiles.remove(name);
         }
-        hosted.life()
-                .spec()
-                .filter(spec -> spec.configuration().lastUncleanEpoch() >= 0)
-                .ifPresent(spec -> hosts.usable()
-                        .forEach(host -> host.replicas().setAsideLogs().keepAfterUncleanElection(spec)));
         if (hosted.life().isOver()) {
             lifecycles.remove(name);
         }
@@ -420,22 +401,14 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                         loop,
                         nothing -> runSteps(renames.renamed(name, rename)),
                         failed -> renameFailed(name, rename, failed));
-            case ReplicaLifecycleEffect.Delete delete -> awaitFreeName(delete(host, name, location), name, location);
+            case ReplicaLifecycleEffect.Delete delete ->
+                awaitFreeName(keeper.remove(directory, name, location), name, location);
             case ReplicaLifecycleEffect.SetAside aside ->
-                awaitFreeName(host.setAside(name, location.id()), name, location);
+                awaitFreeName(keeper.setAside(directory, name, location, LogFolder.State.DAMAGED), name, location);
             case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopies(location.id()::equals);
             case ReplicaLifecycleEffect.AwaitRoom await ->
                 host.whenRoom(() -> loop.execute(() -> on(name, new ReplicaLifecycleEvent.RoomFound())));
         }
-    }
-
-    private CompletableFuture<Void> delete(DirectoryReplicaHost host, TopicPartition name, ReplicaLocation location) {
-        if (unclaimed.contains(location)) {
-            return host.deleteAfterDelay(name, location.id());
-        }
-        return SetAsideLogReview.appliesToRemoved(controller.image(), location.id())
-                ? host.deleteAfterReview(name, location.id())
-                : host.delete(name, location.id().topic());
     }
 
     private void awaitFreeName(CompletableFuture<Void> removal, TopicPartition name, ReplicaLocation location) {
@@ -443,9 +416,8 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                 removal,
                 loop,
                 nothing -> {
-                    unclaimed.remove(location);
+                    keeper.removed(location);
                     on(name, new ReplicaLifecycleEvent.Deleted(location.directory()));
-                    repairs.reviewSetAsideLogs();
                 },
                 failed -> deleteFailed(name, location, failed));
     }
@@ -574,6 +546,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
      */
     public CompletableFuture<Void> stopCleanly() {
         isStopping = true;
+        keeper.stop();
         return recovered.thenCompose(found -> hosts.forEachUsable(
                 host -> host.replicas().closeLogs().thenComposeAsync(closed -> markIfSound(host), loop)));
     }

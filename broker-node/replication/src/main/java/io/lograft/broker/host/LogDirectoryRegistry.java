@@ -3,6 +3,7 @@ package io.lograft.broker.host;
 import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.NonOverlappingTask;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -111,9 +112,10 @@ public final class LogDirectoryRegistry {
 
     /** Returns how many logs wait for their deletion because the metadata merely lacks them. */
     public int unclaimedLogCount() {
-        return usable().stream()
-                .mapToInt(host -> host.replicas().unclaimedLogs().count())
-                .sum();
+        return (int) usable().stream()
+                .flatMap(host -> host.storage().directory().setAsideLogs().known().stream())
+                .filter(log -> log.folder().state() == LogFolder.State.UNCLAIMED)
+                .count();
     }
 
     /** Reserves this many bytes on each disk, which records may not use. */

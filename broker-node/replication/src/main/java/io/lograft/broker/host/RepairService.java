@@ -8,10 +8,12 @@ import io.lograft.broker.host.repair.GiveUpRequest;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
+import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.VerifyReplicaRequest;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Finds and repairs damage in this broker's replicas, and serves the repairs of other brokers. Each log directory has a {@link
@@ -59,7 +62,6 @@ public final class RepairService implements HostedReplicas.Repairs {
     private final LogDirectoryControllerLink controller;
     private final RepairSourceClient sources;
     private final KeptCopyHandler keptCopies;
-    private final SetAsideLogCleaner cleaner;
     private final LogDirectoryRegistry hosts;
     private final Map<DirectoryId, LogDirectoryRepairer> repairers = new LinkedHashMap<>();
     private final Map<DirectoryId, VerifyReplicaHandler> verifiers = new HashMap<>();
@@ -72,7 +74,6 @@ public final class RepairService implements HostedReplicas.Repairs {
         controller = broker.controller();
         sources = new RepairSourceClient(broker, this::verify);
         keptCopies = new KeptCopyHandler(hosts, threads);
-        cleaner = new SetAsideLogCleaner(controller, broker.loop(), hosts, keptCopies, sources::damageOf);
         for (LogDirectoryRegistry.Host host : hosts.all()) {
             Executor scrubThread = threads.workers("scrub", 1);
             LogDirectoryRepairer repairer =
@@ -102,7 +103,6 @@ public final class RepairService implements HostedReplicas.Repairs {
     }
 
     public void stop() {
-        cleaner.stop();
         repairers.values().forEach(LogDirectoryRepairer::stop);
     }
 
@@ -121,8 +121,16 @@ public final class RepairService implements HostedReplicas.Repairs {
     }
 
     @Override
-    public void reviewSetAsideLogs() {
-        cleaner.wake();
+    public CompletableFuture<Boolean> isNeeded(DirectoryId directory, SetAsideLogs.Log log, List<BrokerId> inSync) {
+        CompletableFuture<List<DamagedRange>> damage = CompletableFuture.completedFuture(List.of());
+        for (BrokerId broker : inSync) {
+            damage = damage.thenCombine(
+                    sources.damageOf(broker, log.id()),
+                    (some, more) -> DamagedRange.merged(
+                            Stream.concat(some.stream(), more.stream()).toList()));
+        }
+        return damage.thenCompose(
+                ranges -> keptCopies.hasAnyOf(directory, log.folder().name(), ranges));
     }
 
     @Override

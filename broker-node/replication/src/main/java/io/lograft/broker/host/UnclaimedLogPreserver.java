@@ -4,6 +4,7 @@ import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
@@ -98,8 +99,10 @@ public final class UnclaimedLogPreserver {
                     DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + LogFolder.State.DAMAGED.suffix());
             link(storage, name.toString(), place, keptName, IS_DAMAGED);
         }
-        for (LogFolder folder : storage.directory().setAsideLogs().awaitingReview()) {
-            link(storage, folder.name(), place, folder.name(), IS_DAMAGED);
+        for (SetAsideLogs.Log log : storage.directory().setAsideLogs().find()) {
+            if (log.folder().state().awaitsReview()) {
+                link(storage, log.folder().name(), place, log.folder().name(), IS_DAMAGED);
+            }
         }
     }
 

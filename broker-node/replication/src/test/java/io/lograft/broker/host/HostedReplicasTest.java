@@ -353,7 +353,7 @@ final class HostedReplicasTest {
     @Test
     void aDamagedLogThatAnUncleanElectionGivesUpOutlivesItsSuccessorAndItsTopic() throws IOException {
         restartWithADoubtfulEnd();
-        placeInMetadata(List.of(1, 2), List.of(1, 2));
+        placeInMetadata(List.of(1, 2), List.of(1, 2), 1);
         broker.configure(behindALeader(true, 1));
         broker.pass(REVIEW_MS);
         deleteInMetadata();
@@ -365,7 +365,7 @@ final class HostedReplicasTest {
     @Test
     void anUncleanElectionBeforeItsLastRecordDoesNotKeepADamagedLog() throws IOException {
         restartWithADoubtfulEnd();
-        placeInMetadata(List.of(1, 2), List.of(1, 2));
+        placeInMetadata(List.of(1, 2), List.of(1, 2), 0);
         broker.configure(behindALeader(true, 0));
         broker.pass(REVIEW_MS);
 
@@ -496,6 +496,23 @@ final class HostedReplicasTest {
         assertThat(folders()).singleElement().asString().startsWith("orders-0.").endsWith("-unclaimed");
         deleteUnclaimedUpTo(beforeMs + 1_000);
         assertThat(folders()).isEmpty();
+    }
+
+    /** An operator has ordered an unclean election while the directory with this log was missing. */
+    @Test
+    void anUnclaimedLogThatAnUncleanElectionHasReplacedIsKeptForGood() throws IOException {
+        broker.checkpoint();
+        placeInMetadata(List.of(2), List.of(2));
+        broker.replicas.imageReplaced(broker.image);
+        broker.remove(OLD);
+        broker.start();
+        admitWithoutReplicas();
+        placeInMetadata(List.of(1, 2), List.of(1, 2), 1);
+
+        deleteUnclaimedUpTo(Long.MAX_VALUE);
+        broker.pass(REVIEW_BACKOFF_MS);
+
+        assertThat(folders()).containsExactly(KEPT);
     }
 
     @Test
@@ -1303,6 +1320,10 @@ final class HostedReplicasTest {
 
     /** Gives the first topic's partition these replicas, of which broker 2 leads. */
     private void placeInMetadata(List<Integer> replicas, List<Integer> isr) {
+        placeInMetadata(replicas, isr, -1);
+    }
+
+    private void placeInMetadata(List<Integer> replicas, List<Integer> isr, int lastUncleanEpoch) {
         if (broker.image.hostedPartition(OLD.id()).isEmpty()) {
             createInMetadata(OLD, MetadataVersion.LATEST);
         }
@@ -1317,7 +1338,7 @@ final class HostedReplicasTest {
                 2,
                 1,
                 (int) broker.image.index(),
-                -1,
+                lastUncleanEpoch,
                 Optional.empty());
         broker.image = broker.image.apply(
                 broker.image.index() + 1, List.of(partition.toRecord(OLD.id().topic())));

@@ -82,7 +82,7 @@ final class UnclaimedLogPreserverTest {
     void aLogThatIsSetAsideIsKeptEvenIfItsSuccessorIsClaimed() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);
-            storage.directory().setAsideLogs().add(ORDERS, TOPIC, LogFolder.State.DAMAGED);
+            storage.directory().setAsideLogs().add(LogFolder.inUse(ORDERS), TOPIC, LogFolder.State.DAMAGED, 0);
             createLog(storage);
 
             UnclaimedLogPreserver.keep(storage, NO_DAMAGE, claimingOrders(), HostFixture.SELF);
@@ -97,7 +97,7 @@ final class UnclaimedLogPreserverTest {
     void aLaterStartDoesNotKeepAReplicaThatHasMovedAway() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
             createLog(storage);
-            storage.directory().setAsideLogs().add(ORDERS, TOPIC, LogFolder.State.REMOVED);
+            storage.directory().setAsideLogs().add(LogFolder.inUse(ORDERS), TOPIC, LogFolder.State.REMOVED, 0);
             createLog(storage);
 
             UnclaimedLogPreserver.keepUnclaimed(storage, NO_DAMAGE, image, HostFixture.SELF);

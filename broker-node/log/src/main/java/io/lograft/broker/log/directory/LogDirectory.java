@@ -74,6 +74,7 @@ public final class LogDirectory implements AutoCloseable {
     private final MetaPropertiesFile meta;
     private final LogInventory inventory;
     private final DirectoryJournals journals;
+    private final SetAsideLogs setAsideLogs;
     private final Set<TopicPartition> repaired = new TreeSet<>();
     private boolean hasFailed;
     private boolean isLossKnown;
@@ -94,6 +95,7 @@ public final class LogDirectory implements AutoCloseable {
         this.lastStop = new LastStop(
                 store.exists(CLEAN), !bootId.isEmpty() && (recorded.equals(cacheId) || recorded.equals(bootId)));
         this.inventory = new LogInventory(store, meta);
+        this.setAsideLogs = new SetAsideLogs(store, inventory, journals);
         AtomicFileIo.readText(store, REPAIRED)
                 .lines()
                 .forEach(line -> LogFolder.parse(line).map(LogFolder::partition).ifPresent(repaired::add));
@@ -221,7 +223,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     public SetAsideLogs setAsideLogs() {
-        return new SetAsideLogs(store, inventory, journals);
+        return setAsideLogs;
     }
 
     // ---- opening and creating
@@ -257,13 +259,6 @@ public final class LogDirectory implements AutoCloseable {
             throw new CorruptLogException(folder.name(), 0, 0, "partition.metadata does not identify its topic");
         }
         return recovery(log, wasClosedCleanly).open(folder.partition(), config, nowMs);
-    }
-
-    /** Gives an unclaimed log this free name, durably, and returns its entry for {@link #openReclaimed}. */
-    public InventoryEntry reclaim(LogFolder unclaimed, TopicPartition name) throws IOException {
-        journals.keepFor(unclaimed.name());
-        inventory.rename(inventory.refresh(unclaimed), LogFolder.inUse(name));
-        return inventory.refresh(LogFolder.inUse(name));
     }
 
     /** Opens a reclaimed log as after a crash, because it was set aside without a flush. */

@@ -3,6 +3,7 @@ package io.lograft.broker.log.directory;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.model.PartitionId;
@@ -11,20 +12,35 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the logs of one log directory on which no replica will run again, but which may have records that the other
- * replicas lack. Their {@link LogFolder.State} says why. Used by the thread that uses the directory.
+ * Renames and lists the logs of one log directory on which no replica runs, but which may have records that the other
+ * replicas lack. Their {@link LogFolder.State} says why. Used by the thread that uses the directory, except for {@link
+ * #known}.
  */
 public final class SetAsideLogs {
+    /**
+     * A log that is set aside.
+     *
+     * @param lastEpoch the last leader epoch in its history, or -1 if it has none that can be read
+     */
+    public record Log(LogFolder folder, int lastEpoch) {
+        public PartitionId id() {
+            return folder.id().orElseThrow();
+        }
+    }
 
     private final FileStore store;
     private final LogInventory inventory;
     private final DirectoryJournals journals;
+    private final Map<String, Log> known = new ConcurrentSkipListMap<>();
 
     SetAsideLogs(FileStore store, LogInventory inventory, DirectoryJournals journals) {
         this.store = store;
@@ -32,79 +48,85 @@ public final class SetAsideLogs {
         this.journals = journals;
     }
 
-    /**
-     * Sets a closed or abandoned log aside, durably, and returns its new folder, or empty if it had none. The log is
-     * unlisted last, because its recovery point may be the only proof of its damage. So {@link
-     * LogDirectory#writeRemovals} must follow.
-     */
-    public Optional<LogFolder> add(TopicPartition name, TopicId topic, LogFolder.State reason) throws IOException {
-        return add(LogFolder.inUse(name), folder -> LogFolder.setAside(store, folder, name, topic, reason));
+    /** Returns the logs as of the last {@link #find}, with the changes through this class. Any thread. */
+    public List<Log> known() {
+        return List.copyOf(known.values());
     }
 
-    /** Sets a log aside as unclaimed from this time on, like {@link #add}. It may be set aside already. */
-    public Optional<LogFolder> addUnclaimed(LogFolder log, TopicId topic, long wallMs) throws IOException {
-        long second = TimeUnit.MILLISECONDS.toSeconds(wallMs);
-        return add(
-                log,
-                folder -> LogFolder.setAside(store, folder, log.partition(), topic, LogFolder.State.UNCLAIMED, second));
-    }
-
-    /** Passes an unclaimed log on to the review of removed logs. */
-    public void markRemoved(LogFolder log) throws IOException {
-        TopicId topic = log.topic().orElseThrow();
-        add(log, folder -> LogFolder.setAside(store, folder, log.partition(), topic, LogFolder.State.REMOVED));
-    }
-
-    private interface Rename {
-        LogFolder of(String folder) throws IOException;
-    }
-
-    private Optional<LogFolder> add(LogFolder folder, Rename rename) throws IOException {
-        if (!store.exists(folder.name())) {
-            inventory.remove(folder);
-            return Optional.empty();
-        }
-        return Optional.of(move(inventory.refresh(folder), rename));
-    }
-
-    private LogFolder move(InventoryEntry log, Rename rename) throws IOException {
-        journals.keepFor(log.folder().name());
-        LogFolder renamed = rename.of(log.folder().name());
-        inventory.remove(log.folder());
-        inventory.put(log.movedTo(renamed));
-        return renamed;
-    }
-
-    /** Returns the logs that the broker deletes after a delay. */
-    public List<LogFolder> unclaimed() throws IOException {
-        return LogFolder.list(store, LogFolder.State.UNCLAIMED::equals);
-    }
-
-    /** Returns the damaged and the removed logs, which the broker deletes once no replica needs them. */
-    public List<LogFolder> awaitingReview() throws IOException {
-        return list().stream()
-                .map(InventoryEntry::folder)
-                .filter(folder -> folder.state().awaitsReview())
-                .toList();
-    }
-
-    /** Keeps a partition's damaged logs for good if they are older than an unclean election. Returns their new folders. */
-    public List<LogFolder> keepDamaged(TopicPartition name, TopicId topic, int uncleanEpoch) throws IOException {
-        List<LogFolder> kept = new ArrayList<>();
-        for (InventoryEntry log : list()) {
-            if (log.state() == LogFolder.State.DAMAGED
-                    && log.folder().id().equals(Optional.of(new PartitionId(topic, name.partition())))
-                    && new LogFolderFiles(store, log.folder().name()).readLastEpoch() < uncleanEpoch) {
-                kept.add(move(log, folder -> LogFolder.setAside(store, folder, name, topic, LogFolder.State.KEPT)));
+    /** Lists the folders again, because running replicas add such logs, and operators delete them. */
+    public List<Log> find() throws IOException {
+        List<LogFolder> folders = list().stream().map(InventoryEntry::folder).toList();
+        known.keySet().retainAll(folders.stream().map(LogFolder::name).collect(Collectors.toSet()));
+        for (LogFolder folder : folders) {
+            if (!known.containsKey(folder.name())) {
+                note(folder);
             }
         }
-        return kept;
+        return known();
     }
 
-    /** Passes a log to {@link DeferredDirectoryDeleter}. */
+    private void note(LogFolder folder) throws IOException {
+        known.put(folder.name(), new Log(folder, readLastEpoch(folder)));
+    }
+
+    private int readLastEpoch(LogFolder folder) throws IOException {
+        try {
+            return new LogFolderFiles(store, folder.name()).readLastEpoch();
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) != DiskFault.FILE) {
+                throw failed;
+            }
+            return -1;
+        }
+    }
+
+    /**
+     * Sets a closed or abandoned log aside for this reason, durably, and returns its new folder, or empty if it had none.
+     * It may be set aside already. A log in use is unlisted last, because its recovery point may be the only proof of its
+     * damage. So {@link LogDirectory#writeRemovals} must follow.
+     */
+    public Optional<LogFolder> add(LogFolder folder, TopicId topic, LogFolder.State reason, long wallMs)
+            throws IOException {
+        if (!store.exists(folder.name())) {
+            forget(folder);
+            return Optional.empty();
+        }
+        InventoryEntry log = inventory.refresh(folder);
+        journals.keepFor(folder.name());
+        LogFolder renamed = reason == LogFolder.State.UNCLAIMED
+                ? LogFolder.setAside(
+                        store,
+                        folder.name(),
+                        folder.partition(),
+                        topic,
+                        reason,
+                        TimeUnit.MILLISECONDS.toSeconds(wallMs))
+                : LogFolder.setAside(store, folder.name(), folder.partition(), topic, reason);
+        forget(folder);
+        inventory.put(log.movedTo(renamed));
+        note(renamed);
+        return Optional.of(renamed);
+    }
+
+    /** Gives a log this free name, durably, so that a replica can run on it again. Returns its entry. */
+    public InventoryEntry takeBack(LogFolder folder, TopicPartition name) throws IOException {
+        journals.keepFor(folder.name());
+        inventory.rename(inventory.refresh(folder), LogFolder.inUse(name));
+        known.remove(folder.name());
+        return inventory.refresh(LogFolder.inUse(name));
+    }
+
+    /** Passes a log to {@link DeferredDirectoryDeleter}, unless an operator has deleted it. */
     public void delete(LogFolder folder) throws IOException {
-        new DeferredDirectoryDeleter(store).markForDeletion(folder.name(), folder.name(), "");
+        if (store.exists(folder.name())) {
+            new DeferredDirectoryDeleter(store).markForDeletion(folder.name(), folder.name(), "");
+        }
+        forget(folder);
+    }
+
+    private void forget(LogFolder folder) throws IOException {
         inventory.remove(folder);
+        known.remove(folder.name());
     }
 
     /**
@@ -122,7 +144,7 @@ public final class SetAsideLogs {
                 .toList();
     }
 
-    /** Lists the folders again, because running replicas add such logs, and operators delete them. */
+    /** Lists the folders, and brings their entries in the inventory up to date. */
     private List<InventoryEntry> list() throws IOException {
         List<LogFolder> folders = LogFolder.list(store, LogFolder.State::isSetAside);
         Set<LogFolder> existing = Set.copyOf(folders);
@@ -135,9 +157,9 @@ public final class SetAsideLogs {
         }
         List<InventoryEntry> logs = new ArrayList<>();
         for (LogFolder folder : folders) {
-            Optional<InventoryEntry> known =
+            Optional<InventoryEntry> listed =
                     inventory.find(folder).filter(log -> log.topic().isPresent());
-            logs.add(known.isPresent() ? known.get() : inventory.refresh(folder));
+            logs.add(listed.isPresent() ? listed.get() : inventory.refresh(folder));
         }
         return logs;
     }

@@ -155,7 +155,7 @@ final class InventoryCrashTest {
                     durable.remove(topic);
                     isExcused = entry -> entry.folder().partition().equals(name)
                             || entry.topic().equals(Optional.of(topic));
-                    directory.setAsideLogs().add(name, topic, LogFolder.State.REMOVED);
+                    directory.setAsideLogs().add(LogFolder.inUse(name), topic, LogFolder.State.REMOVED, 0);
                     directory.writeRemovals();
                 }
                 default -> {

@@ -1,12 +1,8 @@
 package io.lograft.broker.host.repair;
 
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
-import io.lograft.model.Deletion;
-import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,13 +43,6 @@ public final class SetAsideLogReview {
 
     public SetAsideLogReview(BrokerId self) {
         this.self = self;
-    }
-
-    /** Returns true if the log of a removed replica is set aside before it is deleted. Version 0.5.0 would never delete such a folder. */
-    public static boolean appliesToRemoved(ClusterImage image, PartitionId id) {
-        return image.hostedPartition(id).isPresent()
-                && (image.supports(Feature.DAMAGED_RANGES)
-                        || !image.deletionGate().allows(Deletion.UNUSED_LOGS));
     }
 
     /** Begins a check if one is due, and returns the replicas to ask. Otherwise returns none. */
