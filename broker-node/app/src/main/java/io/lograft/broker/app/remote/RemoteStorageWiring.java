@@ -11,7 +11,9 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.cloud.CloudObjectStore;
 import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
@@ -19,8 +21,10 @@ import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
+import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.remote.store.WrongBucketGuard;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -61,8 +65,15 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 () -> keptManifests(session.image()),
                 () -> BackupObjectKeys.ofCluster(session.image().clusterId()),
                 config.storage().directories());
+        ObjectStore opened = ObjectStoreFactory.open(config.brokerId(), config.remote(), mount);
         store = new FailureTrackingObjectStore(
-                ObjectStoreFactory.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
+                opened instanceof CloudObjectStore
+                        ? new WrongBucketGuard(
+                                opened,
+                                () -> keptManifests(session.image()),
+                                () -> BucketLeaseKey.prefix(session.image().clusterId()))
+                        : opened,
+                member.clocks()::wallMs);
         loop = threads.loop("remote", member.clocks());
         tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
         AsyncObjectStore uploads = unguardedCallsOn(threads.workers("upload", uploadsMax + OTHER_UPLOAD_THREADS));
