@@ -89,7 +89,8 @@ final class AdminProtoConverter {
                 partition.getReplicaStatesList().stream()
                         .map(AdminProtoConverter::replica)
                         .toList(),
-                PartitionWaitReason.named(partition.getWaitReason()));
+                PartitionWaitReason.named(partition.getWaitReason()),
+                partition.getMissingLogsList());
     }
 
     private static TopicDescription.Reassignment reassignment(PartitionReassignment reassignment) {

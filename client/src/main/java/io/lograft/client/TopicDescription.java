@@ -57,6 +57,7 @@ public record TopicDescription(
      * @param reassignment empty where the replicas stay as they are
      * @param replicaStates of the replicas whose brokers answered, by their ids; empty where they were not asked
      * @param waitReason what the election or the ISR waits for; empty if neither waits, or the broker is older than 0.8.0
+     * @param missingLogs the replicas whose brokers have not found their logs, which count again if they return
      */
     public record Partition(
             int number,
@@ -71,8 +72,9 @@ public record TopicDescription(
             Optional<Log> log,
             Optional<Reassignment> reassignment,
             List<Replica> replicaStates,
-            Optional<PartitionWaitReason> waitReason) {
-        /** Creates a partition without a reason to wait. */
+            Optional<PartitionWaitReason> waitReason,
+            List<Integer> missingLogs) {
+        /** Creates a partition without a reason to wait, and without missing logs. */
         public Partition(
                 int number,
                 int leader,
@@ -99,7 +101,8 @@ public record TopicDescription(
                     log,
                     reassignment,
                     replicaStates,
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
 
         /** Creates a partition without doubtful replicas. */

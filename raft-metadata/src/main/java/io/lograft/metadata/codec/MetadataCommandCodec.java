@@ -277,13 +277,18 @@ public final class MetadataCommandCodec {
     }
 
     static StoredCommand.LostReplica lostReplica(LostReplica lost) {
-        return StoredCommand.LostReplica.newBuilder()
+        StoredCommand.LostReplica.Builder stored = StoredCommand.LostReplica.newBuilder()
                 .setTopicId(MetadataFieldCodec.bytes(lost.partition().topic()))
                 .setPartition(lost.partition().partition())
                 .setCause(MetadataFieldCodec.cause(lost.cause()))
                 .setLastRecordEpoch(lost.lastRecordEpoch())
-                .setLogEndOffset(lost.logEndOffset())
-                .build();
+                .setLogEndOffset(lost.logEndOffset());
+        lost.missing()
+                .ifPresent(missing -> stored.getMissingBuilder()
+                        .setIsOldCopy(missing.isOldCopy())
+                        .setHadTail(missing.hadTail()));
+        lost.foundIn().ifPresent(directory -> stored.setDirectory(MetadataFieldCodec.bytes(directory)));
+        return stored.build();
     }
 
     static LostReplica lostReplica(StoredCommand.LostReplica stored) {
@@ -291,7 +296,15 @@ public final class MetadataCommandCodec {
                 new PartitionId(topicId(stored.getTopicId()), stored.getPartition()),
                 MetadataFieldCodec.cause(stored.getCause()),
                 stored.getLastRecordEpoch(),
-                stored.getLogEndOffset());
+                stored.getLogEndOffset(),
+                stored.hasMissing()
+                        ? Optional.of(new LostReplica.Missing(
+                                stored.getMissing().getIsOldCopy(),
+                                stored.getMissing().getHadTail()))
+                        : Optional.empty(),
+                stored.getDirectory().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(MetadataFieldCodec.directoryId(stored.getDirectory())));
     }
 
     private static StoredCommand.AlterIsr.Proposal proposal(IsrProposal proposal) {

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MissingLog;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.model.BrokerId;
@@ -184,13 +185,16 @@ public final class MetadataRecordCodec {
         return StoredRecord.OfflineDirectory.newBuilder()
                 .setDirectory(MetadataFieldCodec.bytes(directory.id()))
                 .setLastUnfencedEpoch(directory.lastUnfencedEpoch())
+                .setIsRemoved(directory.isRemoved())
                 .build();
     }
 
     private static BrokerDirectories.Offline offline(StoredRecord.OfflineDirectory stored) {
         MetadataFieldCodec.requireKnown("record BROKER", stored);
         return new BrokerDirectories.Offline(
-                MetadataFieldCodec.directoryId(stored.getDirectory()), stored.getLastUnfencedEpoch());
+                MetadataFieldCodec.directoryId(stored.getDirectory()),
+                stored.getLastUnfencedEpoch(),
+                stored.getIsRemoved());
     }
 
     static StoredRecord.Topic topic(MetadataRecord.TopicRecord topic) {
@@ -246,11 +250,12 @@ public final class MetadataRecordCodec {
                     .setDirectory(MetadataFieldCodec.bytes(replica.directory()));
         }
         for (ReplicaReport report : partition.reports()) {
-            stored.addLostMembersBuilder()
+            StoredRecord.LostMember.Builder member = stored.addLostMembersBuilder()
                     .setBrokerId(report.broker().value())
                     .setCause(MetadataFieldCodec.cause(report.cause()))
                     .setLastRecordEpoch(report.lastRecordEpoch())
                     .setLogEndOffset(report.logEndOffset());
+            report.missing().ifPresent(log -> member.setMissing(missingLog(log)));
         }
         partition
                 .reassignment()
@@ -291,6 +296,30 @@ public final class MetadataRecordCodec {
                 new BrokerId(stored.getBrokerId()),
                 MetadataFieldCodec.cause(stored.getCause()),
                 stored.getLastRecordEpoch(),
-                stored.getLogEndOffset());
+                stored.getLogEndOffset(),
+                stored.hasMissing() ? Optional.of(missingLog(stored.getMissing())) : Optional.empty());
+    }
+
+    private static StoredRecord.MissingLog missingLog(MissingLog log) {
+        StoredRecord.MissingLog.Builder stored = StoredRecord.MissingLog.newBuilder()
+                .setDirectory(MetadataFieldCodec.bytes(log.directory()))
+                .setCause(MetadataFieldCodec.cause(log.cause()))
+                .setLastRecordEpoch(log.lastRecordEpoch())
+                .setLogEndOffset(log.logEndOffset());
+        log.original()
+                .ifPresent(epochs -> stored.setOriginalEpoch(epochs.from()).setCopyEpoch(epochs.below()));
+        return stored.build();
+    }
+
+    private static MissingLog missingLog(StoredRecord.MissingLog stored) {
+        MetadataFieldCodec.requireKnown("record PARTITION", stored);
+        return new MissingLog(
+                MetadataFieldCodec.directoryId(stored.getDirectory()),
+                MetadataFieldCodec.cause(stored.getCause()),
+                stored.getLastRecordEpoch(),
+                stored.getLogEndOffset(),
+                stored.getCopyEpoch() == 0
+                        ? Optional.empty()
+                        : Optional.of(new MissingLog.OriginalEpochs(stored.getOriginalEpoch(), stored.getCopyEpoch())));
     }
 }

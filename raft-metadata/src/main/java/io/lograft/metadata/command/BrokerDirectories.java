@@ -10,7 +10,7 @@ import java.util.List;
  * @param full the usable directories that currently reject writes; their replicas can still be read
  * @param offline the directories that are still configured but have become unusable, and whose replicas may come back.
  *     A directory that returns stays in this list until the broker is unfenced, because the broker needs the entry to
- *     check whether the directory is an outdated copy
+ *     check whether the directory is an outdated copy. For that, the list also has the last ones that were removed
  */
 public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full, List<Offline> offline) {
 
@@ -19,8 +19,16 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
      *
      * @param lastUnfencedEpoch the last broker epoch that was unfenced while the directory was usable. A directory that
      *     returns with an older epoch is a stale copy
+     * @param isRemoved it is no longer configured, so its replicas get other directories
      */
-    public record Offline(DirectoryId id, long lastUnfencedEpoch) {}
+    public record Offline(DirectoryId id, long lastUnfencedEpoch, boolean isRemoved) {
+        public Offline(DirectoryId id, long lastUnfencedEpoch) {
+            this(id, lastUnfencedEpoch, false);
+        }
+    }
+
+    /** Each replaced disk leaves an entry, so only the newest are kept. An older directory returns as an outdated copy. */
+    private static final int REMOVED_MAX = 32;
 
     public BrokerDirectories {
         usable = usable.stream().sorted().distinct().toList();
@@ -49,15 +57,12 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     /** Returns true if the replicas in the log directory cannot be used now, but may come back. */
     public boolean isOffline(DirectoryId directory) {
         return !usable.contains(directory)
-                && offline.stream().anyMatch(known -> known.id().equals(directory));
+                && offline.stream().anyMatch(known -> known.id().equals(directory) && !known.isRemoved());
     }
 
     /** Directories that cannot be used now, but may come back. */
     public List<DirectoryId> offlineIds() {
-        return offline.stream()
-                .map(Offline::id)
-                .filter(id -> !usable.contains(id))
-                .toList();
+        return offline.stream().map(Offline::id).filter(this::isOffline).toList();
     }
 
     /** Returns the last broker epoch that was unfenced while this directory was usable. */
@@ -90,6 +95,23 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
             }
         }
         return new BrokerDirectories(now, List.of(), kept);
+    }
+
+    /** Returns the state after a registration like {@link #afterRegistration}, but with the removed directories. */
+    public BrokerDirectories afterRegistrationWithRemoved(
+            List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
+        List<Offline> known = afterRegistration(now, false, lastUnfencedEpoch).offline.stream()
+                .map(each -> new Offline(
+                        each.id(),
+                        each.lastUnfencedEpoch(),
+                        !now.contains(each.id()) && (isComplete || each.isRemoved())))
+                .toList();
+        List<Offline> removed = known.stream().filter(Offline::isRemoved).toList();
+        List<Offline> forgotten = removed.subList(0, Math.max(0, removed.size() - REMOVED_MAX));
+        return new BrokerDirectories(
+                now,
+                List.of(),
+                known.stream().filter(each -> !forgotten.contains(each)).toList());
     }
 
     /** The state once the broker is unfenced: its usable directories have reported their losses. */

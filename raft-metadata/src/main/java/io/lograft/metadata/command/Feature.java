@@ -110,7 +110,10 @@ public enum Feature {
     /** Includes the groups that are stored with a member's pattern, and with the choice of a dead-letter topic. */
     TOKEN_GROUPS(9, "a token's groups as members of roles"),
 
-    INVENTORY_CHANGES(10, "an inventory that grows by its changes");
+    /** Includes the partition's number in {@code partition.metadata}. */
+    INVENTORY_CHANGES(10, "an inventory that grows by its changes"),
+    /** Includes the removed directories of brokers, and the directory in a replica's report. */
+    RETURNING_LOGS(10, "logs that count again when they return, or are found in another log directory");
 
     private final int version;
     private final String description;

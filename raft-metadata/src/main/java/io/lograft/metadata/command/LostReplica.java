@@ -2,6 +2,7 @@ package io.lograft.metadata.command;
 
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import java.util.Optional;
 
 /**
  * A replica that may have lost acknowledged records. Its broker reports it to the controller in the request to be
@@ -9,11 +10,55 @@ import io.lograft.model.PartitionId;
  *
  * @param lastRecordEpoch the leader epoch of the last remaining record, or -1 if there is none
  * @param logEndOffset the end of the remaining log, which is the start offset if the log is empty
+ * @param missing present if the replica's own log is not there, but may return. The cause is DISK then, and the offsets
+ *     are those of whatever stands in for it
+ * @param foundIn the log directory that has the reported log, if the metadata names another
  */
-public record LostReplica(PartitionId partition, Cause cause, int lastRecordEpoch, long logEndOffset) {
+public record LostReplica(
+        PartitionId partition,
+        Cause cause,
+        int lastRecordEpoch,
+        long logEndOffset,
+        Optional<Missing> missing,
+        Optional<DirectoryId> foundIn) {
+    /**
+     * What a broker knows about a log that is not there. The controller turns it into a {@link MissingLog}.
+     *
+     * @param isOldCopy an old copy stands in for the log's directory
+     * @param hadTail the log may have lost records that were not fsynced
+     */
+    public record Missing(boolean isOldCopy, boolean hadTail) {}
+
+    /** Creates the report of a log that is where the metadata says, or that will not return. */
+    public LostReplica(PartitionId partition, Cause cause, int lastRecordEpoch, long logEndOffset) {
+        this(partition, cause, lastRecordEpoch, logEndOffset, Optional.empty(), Optional.empty());
+    }
+
     /** Returns this report as the metadata keeps it. */
     public ReplicaReport from(BrokerId broker) {
         return new ReplicaReport(broker, cause, lastRecordEpoch, logEndOffset);
+    }
+
+    /**
+     * Returns this report as the metadata keeps it, with what is needed to recognize a missing log when it returns.
+     *
+     * @param directory the one that the metadata names
+     * @param lastUnfencedEpoch the last broker epoch that was unfenced with that directory
+     */
+    public ReplicaReport from(BrokerRef broker, DirectoryId directory, long lastUnfencedEpoch) {
+        return new ReplicaReport(
+                broker.id(),
+                cause,
+                lastRecordEpoch,
+                logEndOffset,
+                missing.map(log -> new MissingLog(
+                        directory,
+                        log.hadTail() ? Cause.UNFLUSHED_TAIL : Cause.RESTART,
+                        Integer.MAX_VALUE,
+                        Long.MAX_VALUE,
+                        log.isOldCopy()
+                                ? Optional.of(new MissingLog.OriginalEpochs(lastUnfencedEpoch, broker.epoch()))
+                                : Optional.empty())));
     }
 
     /** Returns a copy for a replica that is known to have lost records. */

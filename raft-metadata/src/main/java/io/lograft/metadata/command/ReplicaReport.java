@@ -13,17 +13,33 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>A <em>doubtful</em> replica has restarted, and knows of no loss of fsynced records. It counts in elections.
  *   <li>A <em>lost</em> replica knows of such a loss. Only an unclean election looks at its report.
+ *       If its log is merely {@linkplain MissingLog missing}, that can return and make it doubtful.
  * </ul>
  *
  * @param lastRecordEpoch the leader epoch of its last record, or -1 if it has none
  * @param logEndOffset its log end offset, which is the start offset if the log is empty
  */
-public record ReplicaReport(BrokerId broker, LostReplica.Cause cause, int lastRecordEpoch, long logEndOffset) {
+public record ReplicaReport(
+        BrokerId broker,
+        LostReplica.Cause cause,
+        int lastRecordEpoch,
+        long logEndOffset,
+        Optional<MissingLog> missing) {
     public static final Comparator<ReplicaReport> MOST_RECORDS = Comparator.comparingInt(ReplicaReport::lastRecordEpoch)
             .thenComparingLong(ReplicaReport::logEndOffset)
             .thenComparing(ReplicaReport::broker, Comparator.reverseOrder());
     private static final Comparator<ReplicaReport> GREATEST_END =
             Comparator.comparingLong(ReplicaReport::logEndOffset).thenComparing(MOST_RECORDS);
+
+    /** Creates the report of a replica whose log is not missing. */
+    public ReplicaReport(BrokerId broker, LostReplica.Cause cause, int lastRecordEpoch, long logEndOffset) {
+        this(broker, cause, lastRecordEpoch, logEndOffset, Optional.empty());
+    }
+
+    /** Returns true if the replica is lost only until its own log returns. */
+    public boolean isMissing() {
+        return missing.isPresent();
+    }
 
     /** Returns true if the replica knows of no loss of records that it had fsynced. */
     public boolean isDoubtful() {
@@ -38,9 +54,33 @@ public record ReplicaReport(BrokerId broker, LostReplica.Cause cause, int lastRe
     /**
      * Returns this report as a later one of the same replica changes it. The cause never gets less serious. And a doubtful
      * replica's log never counts as longer than before: nothing was committed meanwhile, and what it has appended since
-     * must not outrank committed records that it lacks.
+     * must not outrank committed records that it lacks. While the log is missing, both rules apply to what is known of it.
      */
     public ReplicaReport updatedBy(ReplicaReport later) {
+        ReplicaReport ofLog = ofOwnLog().merged(later.ofOwnLog());
+        if (later.missing.isEmpty()) {
+            return ofLog;
+        }
+        MissingLog first = missing.orElse(later.missing.get());
+        MissingLog log = new MissingLog(
+                first.directory(),
+                ofLog.cause,
+                ofLog.lastRecordEpoch,
+                ofLog.logEndOffset,
+                first.original().or(later.missing.get()::original));
+        return new ReplicaReport(
+                broker,
+                later.cause,
+                later.lastRecordEpoch,
+                later.logEndOffset,
+                ofLog.isLost() ? Optional.empty() : Optional.of(log));
+    }
+
+    private ReplicaReport ofOwnLog() {
+        return missing.map(log -> log.asReportOf(broker)).orElse(this);
+    }
+
+    private ReplicaReport merged(ReplicaReport later) {
         LostReplica.Cause worst = cause.orWorse(later.cause);
         ReplicaReport end = worst != LostReplica.Cause.DISK && later.isLongerThan(this) ? this : later;
         return new ReplicaReport(broker, worst, end.lastRecordEpoch, end.logEndOffset);

@@ -10,6 +10,8 @@ import io.lograft.metadata.command.MetadataCommand.FenceBrokers;
 import io.lograft.metadata.command.MetadataCommand.UnfenceBroker;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MissingLog;
+import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -88,6 +90,16 @@ final class BrokerFencingHandler {
             return new MetadataCommandResult(
                     List.of(), MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(0)));
         }
+        if (!image.supports(Feature.RETURNING_LOGS)
+                && command.lost().stream()
+                        .anyMatch(replica -> replica.missing().isPresent()
+                                || replica.foundIn().isPresent())) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the cluster's metadata version is " + image.metadataVersion()
+                            + ", but reports of missing or moved logs need version " + Feature.RETURNING_LOGS.version()
+                            + " or later");
+        }
         Map<PartitionId, LostReplica> lost = new TreeMap<>();
         for (LostReplica replica : command.lost()) {
             lost.put(replica.partition(), replica);
@@ -155,7 +167,7 @@ final class BrokerFencingHandler {
                 PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
                 LostReplica lostHere = lost.get(new PartitionId(topic.id(), partition.partition()));
                 if (lostHere != null) {
-                    draft.markLost(brokers.get(0).id(), lostHere);
+                    takeReport(draft, image.brokers().get(brokers.get(0).id()), lostHere);
                     moveIfGone(draft, brokers.get(0));
                 }
                 brokers.forEach(broker -> leaveGoneDirectory(draft, broker));
@@ -169,6 +181,23 @@ final class BrokerFencingHandler {
         }
         return new MetadataCommandResult(
                 records, MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(partitionsChanged)));
+    }
+
+    /** Takes the report of a broker that is about to be unfenced. The assignment follows the log that it has found. */
+    private static void takeReport(PartitionChangeBuilder draft, BrokerImage broker, LostReplica lost) {
+        if (lost.missing().isPresent()) {
+            DirectoryId directory = draft.reportOf(broker.id())
+                    .flatMap(ReplicaReport::missing)
+                    .map(MissingLog::directory)
+                    .orElse(draft.replica(broker.id()).orElseThrow().directory());
+            draft.markMissing(lost.from(
+                    broker.ref(),
+                    directory,
+                    broker.directories().lastUnfencedEpoch(directory, broker.lastUnfencedEpoch())));
+        } else {
+            draft.markLost(broker.id(), lost);
+        }
+        lost.foundIn().ifPresent(directory -> draft.moveTo(broker.id(), directory));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataCommand.RegisterBroker;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -46,12 +47,7 @@ final class BrokerRegistrationHandler {
                 index,
                 command.incarnation(),
                 address,
-                former.map(BrokerImage::directories)
-                        .orElse(BrokerDirectories.of(List.of()))
-                        .afterRegistration(
-                                command.directories(),
-                                command.isComplete(),
-                                former.map(BrokerImage::lastUnfencedEpoch).orElse(-1L)),
+                directoriesAfter(image, command),
                 true,
                 false,
                 former.map(BrokerImage::lastUnfencedEpoch).orElse(-1L),
@@ -63,6 +59,15 @@ final class BrokerRegistrationHandler {
                 BrokerFencingHandler.reconcilePartitions(image, index, List.of(broker), Map.of());
         return new MetadataCommandResult(
                 reconciled.records(), MetadataCommandReply.ok(new MetadataCommandReply.Registered(index)));
+    }
+
+    private static BrokerDirectories directoriesAfter(ClusterImage image, RegisterBroker command) {
+        Optional<BrokerImage> former = image.broker(command.id());
+        BrokerDirectories before = former.map(BrokerImage::directories).orElse(BrokerDirectories.of(List.of()));
+        long lastUnfencedEpoch = former.map(BrokerImage::lastUnfencedEpoch).orElse(-1L);
+        return image.supports(Feature.RETURNING_LOGS)
+                ? before.afterRegistrationWithRemoved(command.directories(), command.isComplete(), lastUnfencedEpoch)
+                : before.afterRegistration(command.directories(), command.isComplete(), lastUnfencedEpoch);
     }
 
     private static boolean holdsId(BrokerImage former, RegisterBroker command) {

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * <p>A replica that leaves the ISR may have the only intact copy of a committed record. So it stays eligible, or doubtful
  * once it has restarted, until the leader {@linkplain #acceptProposal confirms} the smaller ISR. The leader commits
  * nothing before that.
+ *
+ * <p>The report of a missing log stays until the next proposal, because the leader that the metadata names may be dead.
+ * The leader commits nothing before that either.
  */
 final class CurrentPartitionChangeBuilder implements PartitionChangeBuilder {
     private final TopicImage topic;
@@ -167,6 +170,7 @@ final class CurrentPartitionChangeBuilder implements PartitionChangeBuilder {
 
     @Override
     public void acceptProposal(Collection<BrokerId> members, FlushMode mode, EpochGap gap) {
+        dropReports(ReplicaReport::isMissing);
         if (confirms(members, mode)) {
             completeReplicas.retainAll(members);
             reports = List.of();
@@ -214,7 +218,7 @@ final class CurrentPartitionChangeBuilder implements PartitionChangeBuilder {
         }
         leader = newLeader.value();
         leaderEpoch = before.leaderEpoch() + 1;
-        dropReports(ReplicaReport::isLost);
+        dropReports(CurrentPartitionChangeBuilder::isOnlyForUncleanElection);
     }
 
     @Override
@@ -247,8 +251,22 @@ final class CurrentPartitionChangeBuilder implements PartitionChangeBuilder {
     @Override
     public void markLost(BrokerId broker, LostReplica lost) {
         ReplicaReport later = (epochGap.contains(lost.lastRecordEpoch()) ? lost.asLostByDisk() : lost).from(broker);
-        replaceReport(reportOf(broker).map(former -> former.updatedBy(later)).orElse(later));
-        dropReports(report -> hasLeader() && report.isLost());
+        takeReport(later);
+    }
+
+    @Override
+    public void markMissing(ReplicaReport report) {
+        takeReport(report);
+    }
+
+    private void takeReport(ReplicaReport later) {
+        replaceReport(
+                reportOf(later.broker()).map(former -> former.updatedBy(later)).orElse(later));
+        dropReports(report -> hasLeader() && isOnlyForUncleanElection(report));
+    }
+
+    private static boolean isOnlyForUncleanElection(ReplicaReport report) {
+        return report.isLost() && !report.isMissing();
     }
 
     private void replaceReport(ReplicaReport report) {

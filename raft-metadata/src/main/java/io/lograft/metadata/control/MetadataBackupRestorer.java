@@ -138,7 +138,7 @@ public final class MetadataBackupRestorer {
     /** An order to retire the broker is dropped, because the operator may have taken it back since the backup. */
     private static BrokerImage fenced(BrokerImage broker, long index) {
         List<BrokerDirectories.Offline> offline = broker.directories().offline().stream()
-                .map(directory -> new BrokerDirectories.Offline(directory.id(), index))
+                .map(directory -> new BrokerDirectories.Offline(directory.id(), index, directory.isRemoved()))
                 .toList();
         BrokerDirectories directories =
                 new BrokerDirectories(broker.directories().usable(), List.of(), offline);

@@ -123,6 +123,11 @@ sealed interface PartitionChangeBuilder permits CurrentPartitionChangeBuilder, L
      */
     void markLost(BrokerId broker, LostReplica lost);
 
+    /** Takes the report of a replica whose log is {@linkplain ReplicaReport#isMissing missing}, like {@link #markLost}. */
+    default void markMissing(ReplicaReport report) {
+        throw new IllegalStateException("the rules of this metadata version know no missing log: " + report);
+    }
+
     /** Notes that the broker recreates its replica in another directory. */
     void moveTo(BrokerId broker, DirectoryId directory);
 

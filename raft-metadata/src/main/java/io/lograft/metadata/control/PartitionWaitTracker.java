@@ -37,7 +37,11 @@ public final class PartitionWaitTracker {
             case CLEAN, UNCLEAN -> Optional.empty();
             case WAITING_FOR_MEMBER -> Optional.of(PartitionWaitReason.WAITING_FOR_MEMBER);
             case WAITING_FOR_SPARE_REPORT -> Optional.of(PartitionWaitReason.WAITING_FOR_SPARE_REPORT);
-            case WAITING_FOR_OPERATOR -> Optional.of(PartitionWaitReason.WAITING_FOR_OPERATOR);
+            case WAITING_FOR_OPERATOR ->
+                Optional.of(
+                        partition.missingLogs().isEmpty()
+                                ? PartitionWaitReason.WAITING_FOR_OPERATOR
+                                : PartitionWaitReason.WAITING_FOR_MISSING_LOG);
         };
     }
 

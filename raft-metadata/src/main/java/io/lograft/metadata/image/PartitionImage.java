@@ -2,6 +2,7 @@ package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.MissingLog;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
@@ -104,6 +105,22 @@ public record PartitionImage(
     /** Returns true if the replica has restarted without a known loss, and an election would compare its log. */
     public boolean isDoubtful(BrokerId broker) {
         return reports.stream().anyMatch(member -> member.broker().equals(broker) && member.isDoubtful());
+    }
+
+    /** Returns the replicas whose logs are missing and may return. */
+    public List<BrokerId> missingLogs() {
+        return reports.stream()
+                .filter(ReplicaReport::isMissing)
+                .map(ReplicaReport::broker)
+                .toList();
+    }
+
+    /** Returns what is known of the replica's log, if that is missing and may return. */
+    public Optional<MissingLog> missingLogOf(BrokerId broker) {
+        return reports.stream()
+                .filter(report -> report.broker().equals(broker))
+                .flatMap(report -> report.missing().stream())
+                .findFirst();
     }
 
     /** Returns the doubtful replicas outside the ISR, in assignment order. */

@@ -98,7 +98,9 @@ public final class MetadataInvariants {
         }
         if (partition.hasLeader()) {
             assertThat(partition.isr()).as(what).contains(new BrokerId(partition.leader()));
-            assertThat(partition.reports()).as(what).allMatch(member -> keepsFormerMembers && member.isDoubtful());
+            assertThat(partition.reports())
+                    .as(what)
+                    .allMatch(member -> keepsFormerMembers && (member.isDoubtful() || member.isMissing()));
             for (BrokerId member : partition.isr()) {
                 assertThat(isLive(image, partition.replica(member).orElseThrow()))
                         .as(what)
@@ -171,6 +173,7 @@ public final class MetadataInvariants {
                 || before.eligible().contains(new BrokerId(after.leader()))
                 || ((image.supports(Feature.COMPARED_LOGS) || before.commitMode() == FlushMode.QUORUM)
                         && before.isDoubtful(new BrokerId(after.leader())))
+                || hasReturned(command, before, new BrokerId(after.leader()))
                 || joining.contains(new BrokerId(after.leader()));
         boolean hasMissingRecords =
                 command instanceof MetadataCommand.ReportMissingRecords && after.leader() == before.leader();
@@ -196,6 +199,14 @@ public final class MetadataInvariants {
         } else {
             assertThat(isSafe).as(what).isTrue();
         }
+    }
+
+    /** The broker's log was missing, and the command has its report of that log. */
+    private static boolean hasReturned(MetadataCommand command, PartitionImage before, BrokerId broker) {
+        return before.missingLogs().contains(broker)
+                && command instanceof MetadataCommand.UnfenceBroker start
+                && start.broker().id().equals(broker)
+                && start.lost().stream().anyMatch(log -> log.cause() != LostReplica.Cause.DISK);
     }
 
     /**

@@ -314,11 +314,18 @@ final class RandomCommands {
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isReplica(broker.id()) && random.nextInt(4) != 0) {
+                    boolean isMissing = cause == LostReplica.Cause.DISK
+                            && image.supports(Feature.RETURNING_LOGS)
+                            && random.nextBoolean();
                     lost.add(new LostReplica(
                             new PartitionId(topic.id(), partition.partition()),
                             cause,
                             random.nextInt(4) - 1,
-                            random.nextInt(100)));
+                            random.nextInt(100),
+                            isMissing
+                                    ? Optional.of(new LostReplica.Missing(random.nextBoolean(), random.nextBoolean()))
+                                    : Optional.empty(),
+                            Optional.empty()));
                 }
             }
         }

@@ -235,7 +235,8 @@ public final class BrokerNode implements AutoCloseable {
                 config.brokerId(),
                 FileSystemLogDirectory.of(
                         config.storage().directories(),
-                        FileDescriptorBudget.openFiles(config.storage().openFilesMax())));
+                        FileDescriptorBudget.openFiles(config.storage().openFilesMax())),
+                task -> Thread.ofPlatform().name("open-log-directory").start(task));
         systemThreads = new PlatformThreadSource(transport.threads(), fatal);
         knownVoters = new KnownVotersFile(
                 BrokerDirectoryLayout.quorum(config).dir(), config.metadata().voters());

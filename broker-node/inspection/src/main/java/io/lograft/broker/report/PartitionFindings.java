@@ -86,7 +86,9 @@ final class PartitionFindings {
         String lastResort = "accept a possible loss: lograft topic elect-leader " + topic.name() + " --partition "
                 + partition.number() + " --unclean";
         Finding finding;
-        if (!awaited.isEmpty()) {
+        if (!partition.missingLogs().isEmpty()) {
+            finding = missingLog(awaited, lastResort);
+        } else if (!awaited.isEmpty()) {
             String reason = restarted.isEmpty()
                     ? "it waits for broker " + Amount.some(awaited) + ", which had all acknowledged records"
                     : "broker " + Amount.some(restarted) + " has restarted, and waits for broker "
@@ -102,6 +104,18 @@ final class PartitionFindings {
                             + " and run lograft log repair; then " + lastResort);
         }
         add(Problem.OFFLINE, new Finding("has no leader: " + finding.what() + nameOfWait(), finding.next()));
+    }
+
+    /** A missing log is most often intact, so each way to it comes before an election that gives its records up. */
+    private Finding missingLog(List<Integer> awaited, String lastResort) {
+        String brokers = "broker " + Amount.some(partition.missingLogs());
+        return new Finding(
+                brokers + " has not found its log, which had all acknowledged records, or could not open it",
+                (awaited.isEmpty() ? "" : "start broker " + Amount.some(awaited) + "; or ")
+                        + "stop " + brokers
+                        + ", correct its log.dirs, mount its disk or move the folder back, and start it;"
+                        + " for a log that does not open, run lograft log repair; only if the log is gone for good, "
+                        + lastResort);
     }
 
     /** A broker of version 0.7.0 or earlier does not say whether the reports suffice. */

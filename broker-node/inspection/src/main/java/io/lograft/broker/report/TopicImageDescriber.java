@@ -40,7 +40,9 @@ public final class TopicImageDescriber {
                                         .toList(),
                                 numbers(move.target()),
                                 0)),
-                List.of());
+                List.of(),
+                Optional.empty(),
+                numbers(partition.missingLogs()));
     }
 
     private static List<Integer> numbers(List<BrokerId> ids) {

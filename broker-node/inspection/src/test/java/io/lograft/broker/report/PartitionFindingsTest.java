@@ -149,7 +149,24 @@ class PartitionFindingsTest {
                         + " leader was elected for its log after a restart (WAITING_FOR_MIN_ISR)");
     }
 
-    private static Partition waiting(Partition of, PartitionWaitReason reason) {
+    @Test
+    void aMissingLogIsLookedForBeforeAnyUncleanElection() {
+        assertThat(explained(waiting(offline(List.of(), List.of()), PartitionWaitReason.WAITING_FOR_MISSING_LOG, 1, 2))
+                        .getFirst())
+                .containsSubsequence(
+                        "broker 1, 2 has not found its log",
+                        "(WAITING_FOR_MISSING_LOG) -> stop",
+                        "log.dirs",
+                        "only if",
+                        "--unclean");
+
+        isThirdFenced = true;
+        assertThat(explained(waiting(offline(List.of(3), List.of()), PartitionWaitReason.WAITING_FOR_MEMBER, 1))
+                        .getFirst())
+                .containsSubsequence("-> start broker 3; or stop broker 1", "log.dirs", "only if", "--unclean");
+    }
+
+    private static Partition waiting(Partition of, PartitionWaitReason reason, Integer... missingLogs) {
         return new Partition(
                 of.number(),
                 of.leader(),
@@ -163,7 +180,8 @@ class PartitionFindingsTest {
                 of.log(),
                 of.reassignment(),
                 of.replicaStates(),
-                Optional.of(reason));
+                Optional.of(reason),
+                List.of(missingLogs));
     }
 
     private static Partition offline(List<Integer> eligible, List<Integer> doubtful) {

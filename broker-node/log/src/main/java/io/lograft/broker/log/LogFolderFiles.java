@@ -9,6 +9,7 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** Reads and writes the files in one log's folder for its log directory, without opening the log. */
@@ -25,10 +26,17 @@ public record LogFolderFiles(FileStore store, String folder) {
         return PartitionFiles.isLeftover(file);
     }
 
+    /**
+     * Whose a log is, by its {@code partition.metadata}.
+     *
+     * @param partition empty for a log that was created before metadata version 10
+     */
+    public record Owner(TopicId topic, OptionalInt partition) {}
+
     /** Creates the folder with an empty log. Its files are durable once the caller has fsynced the folder. */
-    public void createEmpty(TopicId topic, FlushMode mode) throws IOException {
+    public void createEmpty(TopicId topic, FlushMode mode, OptionalInt partition) throws IOException {
         store.createDirectory(folder);
-        files().writeFirstMetadata(new PartitionFiles.Metadata(topic, mode));
+        files().writeFirstMetadata(new PartitionFiles.Metadata(topic, mode, partition));
         Segment.create(files(), 0).close();
         EpochMarkFiles.markEmpty(files(), 0);
     }
@@ -36,6 +44,11 @@ public record LogFolderFiles(FileStore store, String folder) {
     /** Returns the topic id in {@code partition.metadata}, or empty if that file is missing or damaged. */
     public Optional<TopicId> readTopic() throws IOException {
         return files().readMetadata().map(PartitionFiles.Metadata::topicId);
+    }
+
+    /** Returns empty if {@code partition.metadata} is missing or damaged. */
+    public Optional<Owner> readOwner() throws IOException {
+        return files().readMetadata().map(metadata -> new Owner(metadata.topicId(), metadata.partition()));
     }
 
     /**

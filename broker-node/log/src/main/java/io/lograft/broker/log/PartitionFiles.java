@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -69,8 +70,16 @@ record PartitionFiles(FileStore store, String directory) {
     private static final String DAMAGE = "damaged-ranges";
     private static final String LOST_PRODUCERS = "lost-producers";
 
-    /** The content of {@code partition.metadata}. */
-    record Metadata(TopicId topicId, FlushMode flushMode) {}
+    /**
+     * The content of {@code partition.metadata}.
+     *
+     * @param partition the partition's number, by which a renamed folder is noticed. Older logs lack it
+     */
+    record Metadata(TopicId topicId, FlushMode flushMode, OptionalInt partition) {
+        Metadata(TopicId topicId, FlushMode flushMode) {
+            this(topicId, flushMode, OptionalInt.empty());
+        }
+    }
 
     /** A file with a {@link #swapPath}. */
     private record Swap(String path, long baseOffset, long endOffset) {}
@@ -438,10 +447,19 @@ record PartitionFiles(FileStore store, String directory) {
         try {
             TopicId topicId = TopicId.parse(fields.getOrDefault("topic_id", ""));
             String mode = fields.getOrDefault("flush_mode", "").toUpperCase(Locale.ROOT);
-            return Optional.of(new Metadata(topicId, FlushMode.valueOf(mode)));
+            OptionalInt partition = fields.containsKey("partition")
+                    ? OptionalInt.of(Integer.parseInt(fields.get("partition")))
+                    : OptionalInt.empty();
+            return Optional.of(new Metadata(topicId, FlushMode.valueOf(mode), partition));
         } catch (IllegalArgumentException damaged) {
             return Optional.empty();
         }
+    }
+
+    /** Records another flush mode, durably. */
+    void writeFlushMode(TopicId topicId, FlushMode mode) throws IOException {
+        OptionalInt partition = readMetadata().map(Metadata::partition).orElse(OptionalInt.empty());
+        writeMetadata(new Metadata(topicId, mode, partition));
     }
 
     void writeMetadata(Metadata metadata) throws IOException {
@@ -458,7 +476,10 @@ record PartitionFiles(FileStore store, String directory) {
 
     private static byte[] content(Metadata metadata) {
         String text = "version: 0\ntopic_id: " + metadata.topicId() + "\nflush_mode: "
-                + metadata.flushMode().name().toLowerCase(Locale.ROOT) + "\n";
+                + metadata.flushMode().name().toLowerCase(Locale.ROOT) + "\n"
+                + (metadata.partition().isPresent()
+                        ? "partition: " + metadata.partition().getAsInt() + "\n"
+                        : "");
         return (text + crcLine(text)).getBytes(StandardCharsets.ISO_8859_1);
     }
 

@@ -602,7 +602,7 @@ public final class PartitionLog {
      */
     public void recordFlushMode(FlushMode mode) throws IOException {
         if (mode != flushMode()) {
-            contents.files().writeMetadata(new PartitionFiles.Metadata(topicId, mode));
+            contents.files().writeFlushMode(topicId, mode);
             contents.publishFlushMode(mode);
         }
     }

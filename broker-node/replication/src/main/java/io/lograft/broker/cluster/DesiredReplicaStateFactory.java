@@ -70,7 +70,10 @@ final class DesiredReplicaStateFactory {
                                 .map(move -> Set.copyOf(move.target()))
                                 .orElse(Set.of())),
                 new ElectionState(
-                        image.supports(Feature.COMPARED_LOGS), partition.epochGap(), absent(image, partition)));
+                        image.supports(Feature.COMPARED_LOGS),
+                        partition.epochGap(),
+                        absent(image, partition),
+                        Set.copyOf(partition.missingLogs())));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
         RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)

@@ -1,10 +1,10 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
-import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.control.LogElection;
 import io.lograft.metadata.control.TopicNameExchange;
@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,18 +29,7 @@ import java.util.stream.Stream;
  * Finds this broker's replicas that may lack records that they once had. After a restart that is every one, because a
  * log that has lost its end looks whole. It is used at startup and later, and does no I/O.
  *
- * <p>Each replica is searched for only in the log directory that the metadata assigns to it. When its log is not found,
- * there are three cases:
- *
- * <ul>
- *   <li>The log directory is unavailable. The replica counts as merely offline while any configured directory is
- *       missing, and otherwise as lost.
- *   <li>The log directory is new, although the broker has registered before. The replica is lost.
- *   <li>The broker already had the log directory. If its checkpoints name the partition, the folder was removed by
- *       hand, and the replica is lost. If not, nothing is lost: a partition's folder is created durably before the
- *       first append, so this replica never had a record. Otherwise a new topic would go offline if all brokers died
- *       just after its creation.
- * </ul>
+ * <p>{@link ReplicaLogSearch} decides about each replica after a start.
  */
 public final class LostReplicaFinder {
 
@@ -62,9 +50,22 @@ public final class LostReplicaFinder {
         }
     }
 
-    /** A usable log directory and its logs. A log that is both recovered and damaged has been repaired. */
+    /**
+     * A usable log directory and its logs.
+     *
+     * @param damaged the logs that are listed without a folder, that are refused, or that have been repaired
+     * @param unopened the logs whose folders are there, but that could not be opened
+     * @param missingEnds how far each log that is listed without a folder had come by its last checkpoint
+     * @param arrived the logs that an operator has put here
+     */
     public record Directory(
-            DirectoryId id, StartupState found, Map<PartitionId, LogState> recovered, Set<PartitionId> damaged) {}
+            DirectoryId id,
+            StartupState found,
+            Map<PartitionId, LogState> recovered,
+            Set<PartitionId> damaged,
+            Set<PartitionId> unopened,
+            Map<PartitionId, Long> missingEnds,
+            Set<PartitionId> arrived) {}
 
     private LostReplicaFinder() {}
 
@@ -136,26 +137,20 @@ public final class LostReplicaFinder {
     }
 
     /**
-     * Returns this broker's replicas that may lack records, if an election relies on them and the metadata does not say so.
+     * Returns the reports that the metadata lacks: of this broker's replicas that may lack records, if an election relies
+     * on them, and of those whose logs are in another directory.
      *
-     * @param isComplete the list has all configured directories, so a replica in any other is permanently lost
+     * @param isComplete the list has all configured directories, so a replica in any other has lost its log
      */
     public static List<LostReplica> find(
             ClusterImage image, BrokerId self, List<Directory> directories, boolean isComplete) {
         List<LostReplica> lost = new ArrayList<>();
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
-                // The next leader is chosen from the loss reports, so an outdated report must be replaced.
-                boolean hasReported = partition.reports().stream()
-                        .anyMatch(member -> member.broker().equals(self));
-                if (hasReported || partition.countsInElections(self)) {
-                    PartitionId id = new PartitionId(topic.id(), partition.partition());
-                    DirectoryId named = partition
-                            .replica(self)
-                            .map(ReplicaAssignment::directory)
-                            .orElse(DirectoryId.UNASSIGNED);
-                    loss(image, self, id, candidates(directories, named, id), isComplete)
-                            .filter(found -> !isReported(image, partition, found.from(self)))
+                if (partition.isReplica(self)) {
+                    new ReplicaLogSearch(image, self, new PartitionId(topic.id(), partition.partition()), directories)
+                            .report(isComplete)
+                            .filter(found -> found.foundIn().isPresent() || !isReported(image, self, partition, found))
                             .ifPresent(lost::add);
                 }
             }
@@ -164,68 +159,12 @@ public final class LostReplicaFinder {
     }
 
     /** A long list is reported in parts, which ends only because each part is then left out. */
-    private static boolean isReported(ClusterImage image, PartitionImage partition, ReplicaReport found) {
+    private static boolean isReported(ClusterImage image, BrokerId self, PartitionImage partition, LostReplica lost) {
+        // An update keeps the directory and the epochs of an earlier report, so any will do here.
+        ReplicaReport found = lost.from(new BrokerRef(self, 1), DirectoryId.UNASSIGNED, 0);
         return partition.reports().stream()
-                .filter(known -> known.broker().equals(found.broker())
-                        && !partition.isr().contains(known.broker()))
+                .filter(known -> known.broker().equals(self) && !partition.isr().contains(self))
                 .anyMatch(known -> known.updatedBy(found).equals(known)
                         && (image.supports(Feature.COMPARED_LOGS) || !found.isLongerThan(known)));
-    }
-
-    /**
-     * Returns the directory assigned in the metadata. For an unassigned replica, returns the directory that has its
-     * log, or else all directories.
-     */
-    private static List<Directory> candidates(List<Directory> directories, DirectoryId named, PartitionId id) {
-        if (named.isAssigned()) {
-            return directories.stream()
-                    .filter(directory -> directory.id().equals(named))
-                    .toList();
-        }
-        Optional<Directory> found = directories.stream()
-                .filter(directory -> directory.recovered().containsKey(id))
-                .findFirst();
-        return found.map(List::of).orElse(directories);
-    }
-
-    private static Optional<LostReplica> loss(
-            ClusterImage image, BrokerId self, PartitionId id, List<Directory> candidates, boolean isComplete) {
-        LostReplica whole = new LostReplica(id, LostReplica.Cause.DISK, -1, 0);
-        boolean comparesLogs = image.supports(Feature.COMPARED_LOGS);
-        if (candidates.isEmpty()) {
-            return isComplete ? Optional.of(whole) : Optional.empty();
-        }
-        PartitionImage partition = image.hostedPartition(id).orElseThrow();
-        LogState log = candidates.get(0).recovered().get(id);
-        if (log == null) {
-            boolean isDamaged = candidates.stream()
-                    .anyMatch(directory -> directory.damaged().contains(id));
-            boolean isForgotten = candidates.stream()
-                    .allMatch(directory -> isStaleDirectory(image, self, directory.id(), directory.found()));
-            // The log was never created, or cannot be read now. It counts as empty, so that any other log beats it.
-            boolean hadTail = partition.commitMode() != FlushMode.COMMIT
-                    && !candidates.get(0).found().tailsAreSafe();
-            return isDamaged || isForgotten
-                    ? Optional.of(whole)
-                    : Optional.of(doubtful(id, hadTail, -1, 0)).filter(empty -> comparesLogs);
-        }
-        if (log.lastEpoch() > partition.leaderEpoch()) {
-            // Only a log without epoch marks opens with a damaged epoch, which would win any election.
-            return Optional.of(whole);
-        }
-        StartupState found = candidates.get(0).found();
-        boolean isOldCopy = isStaleDirectory(image, self, candidates.get(0).id(), found) && !found.isNew();
-        if (isOldCopy || candidates.get(0).damaged().contains(id)) {
-            return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
-        }
-        boolean hadTail =
-                (log.mode() == FlushMode.OS || partition.commitMode() == FlushMode.QUORUM) && !found.tailsAreSafe();
-        return Optional.of(doubtful(id, hadTail, log.lastEpoch(), log.logEndOffset()))
-                .filter(report -> hadTail || comparesLogs);
-    }
-
-    private static LostReplica doubtful(PartitionId id, boolean hadTail, int lastEpoch, long endOffset) {
-        return new LostReplica(
-                id, hadTail ? LostReplica.Cause.UNFLUSHED_TAIL : LostReplica.Cause.RESTART, lastEpoch, endOffset);
     }
 }

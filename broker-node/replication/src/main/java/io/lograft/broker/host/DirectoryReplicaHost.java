@@ -103,6 +103,11 @@ public final class DirectoryReplicaHost {
         private static final long serialVersionUID = 1;
     }
 
+    /** The replica has no log, and no leader could refill an empty one. */
+    static final class MissingLogException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
     private final LogDirectory directory;
     private final Setup setup;
     private final LocalReplicaRegistry registry;
@@ -183,9 +188,7 @@ public final class DirectoryReplicaHost {
                             logWarnings();
                             // A former process may have left deleted logs.
                             purger.begin();
-                            if (directory.hasFormerJournals()) {
-                                recoveryThreads.execute(this::deleteFormerJournals);
-                            }
+                            deleteFormerJournalsSoon();
                             return found;
                         },
                         storage);
@@ -207,6 +210,13 @@ public final class DirectoryReplicaHost {
 
     private void logWarnings() {
         directory.takeWarnings().forEach(warning -> LOG.warn("{}: {}", directory, warning));
+    }
+
+    /** Deletes the journals of earlier processes in the background, unless a log still needs them. Any thread. */
+    void deleteFormerJournalsSoon() {
+        if (directory.hasFormerJournals()) {
+            unlessClosed(() -> recoveryThreads.execute(this::deleteFormerJournals));
+        }
     }
 
     private void deleteFormerJournals() {
@@ -241,6 +251,9 @@ public final class DirectoryReplicaHost {
                 Optional<PartitionLog> existing = existingLog(spec);
                 if (existing.isPresent()) {
                     start.accept(existing.get());
+                } else if (spec.configuration().election().comparesLogs()
+                        && !spec.configuration().mayReplaceLog()) {
+                    throw new MissingLogException();
                 } else {
                     beforeCreation.run();
                     logCreator.create(() -> newLog(spec), start, opened::completeExceptionally);

@@ -442,6 +442,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         BlockedReason blockedReason = switch (failed) {
             case IOException any when DiskFault.of(any) == DiskFault.SHORTAGE -> BlockedReason.SHORTAGE;
             case DiskFullException full -> BlockedReason.NO_ROOM;
+            case DirectoryReplicaHost.MissingLogException missing -> BlockedReason.NO_LEADER;
             case DirectoryReplicaHost.OtherTopicException other -> BlockedReason.FILES_OF_ANOTHER_TOPIC;
             default ->
                 ReplicaDependencies.StorageFailures.isOfOneReplica(failed)

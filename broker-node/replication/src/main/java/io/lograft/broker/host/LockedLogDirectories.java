@@ -1,6 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.BrokerSessionConfig;
+import io.lograft.broker.log.directory.ArrivedLogs;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.metadata.command.DirectoryId;
@@ -11,8 +12,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,20 +39,34 @@ public final class LockedLogDirectories implements AutoCloseable {
         this.absent = Map.copyOf(absent);
     }
 
-    /**
-     * Locks the directories.
-     *
-     * @throws IOException if one belongs to another broker, cluster or process, two have the same id, or none can be
-     *     used
-     */
+    /** Locks and surveys the directories one after the other, like {@link #open(BrokerId, List, Executor)}. */
     public static LockedLogDirectories open(BrokerId broker, List<ConfiguredLogDirectory> disks) throws IOException {
-        List<LockedLogDirectory> opened = new ArrayList<>();
+        return open(broker, disks, Runnable::run);
+    }
+
+    /**
+     * Locks the directories, and surveys their folders. A log that was moved between them takes its checkpoints along.
+     *
+     * @param threads opens the directories, so that their disks can work at the same time
+     * @throws IOException if one belongs to another broker, cluster or process, two have the same id, a folder has the
+     *     name of another log or has come without its journal, or none can be used
+     */
+    public static LockedLogDirectories open(BrokerId broker, List<ConfiguredLogDirectory> disks, Executor threads)
+            throws IOException {
+        Map<ConfiguredLogDirectory, CompletableFuture<LockedLogDirectory>> openings = new LinkedHashMap<>();
+        disks.forEach(disk -> openings.put(disk, openOn(threads, broker, disk)));
+        List<LockedLogDirectory> opened = openings.values().stream()
+                .map(opening -> opening.exceptionally(handledBelow -> null).join())
+                .filter(Objects::nonNull)
+                .toList();
         Map<ConfiguredLogDirectory, String> absent = new LinkedHashMap<>();
         try {
             for (ConfiguredLogDirectory disk : disks) {
                 try {
-                    opened.add(LockedLogDirectory.open(broker, disk));
-                } catch (WrongLogDirectoryException | LogDirectory.InUseException notOurs) {
+                    requireSuccess(openings.get(disk));
+                } catch (WrongLogDirectoryException
+                        | LogDirectory.InUseException
+                        | LogDirectory.MisplacedFolderException notOurs) {
                     throw notOurs;
                 } catch (IOException unusable) {
                     LOG.error(
@@ -61,11 +80,33 @@ public final class LockedLogDirectories implements AutoCloseable {
             if (opened.isEmpty()) {
                 throw new IOException("no log directory can be used: " + String.join("; ", absent.values()));
             }
+            ArrivedLogs.followMoves(
+                    opened.stream().map(LockedLogDirectory::arrivedLogs).toList());
             return new LockedLogDirectories(opened, absent);
         } catch (IOException refused) {
             opened.forEach(LockedLogDirectory::close);
             throw refused;
         }
+    }
+
+    private static CompletableFuture<LockedLogDirectory> openOn(
+            Executor thread, BrokerId broker, ConfiguredLogDirectory disk) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return LockedLogDirectory.open(broker, disk);
+                    } catch (IOException failed) {
+                        throw new CompletionException(failed);
+                    }
+                },
+                thread);
+    }
+
+    private static void requireSuccess(CompletableFuture<LockedLogDirectory> opening) throws IOException {
+        if (opening.isCompletedExceptionally() && opening.exceptionNow() instanceof IOException failed) {
+            throw failed;
+        }
+        opening.join();
     }
 
     private static void checkTogether(List<LockedLogDirectory> opened) throws WrongLogDirectoryException {

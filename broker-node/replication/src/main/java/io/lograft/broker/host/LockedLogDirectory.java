@@ -1,6 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.LostReplicaFinder;
+import io.lograft.broker.log.directory.ArrivedLogs;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.metadata.command.DirectoryId;
@@ -21,6 +22,7 @@ public final class LockedLogDirectory implements AutoCloseable {
     private final String clusterId;
     private final LostReplicaFinder.StartupState found;
     private final MetadataCopyFile metadataCopy;
+    private final ArrivedLogs arrivedLogs;
 
     private LockedLogDirectory(
             BrokerId broker,
@@ -28,7 +30,9 @@ public final class LockedLogDirectory implements AutoCloseable {
             LogDirectory directory,
             DirectoryId directoryId,
             String clusterId,
-            LostReplicaFinder.StartupState found) {
+            LostReplicaFinder.StartupState found)
+            throws IOException {
+        this.arrivedLogs = directory.survey();
         this.broker = broker;
         this.disk = disk;
         this.directory = directory;
@@ -69,6 +73,10 @@ public final class LockedLogDirectory implements AutoCloseable {
 
     public LogDirectory directory() {
         return directory;
+    }
+
+    ArrivedLogs arrivedLogs() {
+        return arrivedLogs;
     }
 
     MetadataCopyFile metadataCopy() {

@@ -85,6 +85,11 @@ public final class LogDirectoryRegistry {
         return Optional.ofNullable(hosts.get(id));
     }
 
+    /** Returns the path of a directory that was opened. */
+    public String pathOf(DirectoryId id) {
+        return hosts.get(id).storage().toString();
+    }
+
     List<Host> usable() {
         return hosts.values().stream()
                 .filter(host -> storages.isUsable(host.id()))
@@ -136,12 +141,15 @@ public final class LogDirectoryRegistry {
      * broker that has registered again stays fenced until it can open files.
      */
     public CompletableFuture<Void> onEach(DirectoryWrite recording) {
-        return forEachUsable(host -> {
-            PendingWrite write = new PendingWrite(recording, new CompletableFuture<>());
-            pending.get(host.id()).add(write);
-            writeInTurn(host, write);
-            return write.done();
-        });
+        return forEachUsable(host -> onOne(host, recording));
+    }
+
+    /** Writes to one directory, in turn with the writes of {@link #onEach}. */
+    CompletableFuture<Void> onOne(Host host, DirectoryWrite recording) {
+        PendingWrite write = new PendingWrite(recording, new CompletableFuture<>());
+        pending.get(host.id()).add(write);
+        writeInTurn(host, write);
+        return write.done();
     }
 
     private void writeInTurn(Host host, PendingWrite write) {

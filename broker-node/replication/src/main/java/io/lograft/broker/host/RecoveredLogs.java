@@ -130,7 +130,23 @@ public record RecoveredLogs(
                 found.id().ifPresent(damaged::add);
             }
         });
-        return new LostReplicaFinder.Directory(storage.directoryId(), storage.startupState(), states, damaged);
+        Set<PartitionId> unopened = new HashSet<>();
+        files.values()
+                .forEach(found -> found.id().filter(id -> !logs.containsKey(id)).ifPresent(unopened::add));
+        Map<PartitionId, Long> missingEnds = new HashMap<>();
+        missing.forEach(entry -> entry.id()
+                .ifPresent(id -> missingEnds.put(
+                        id,
+                        Math.max(
+                                entry.offsets().recoveryPoint(), entry.offsets().highWatermark()))));
+        return new LostReplicaFinder.Directory(
+                storage.directoryId(),
+                storage.startupState(),
+                states,
+                damaged,
+                unopened,
+                missingEnds,
+                storage.arrivedLogs().ids());
     }
 
     /**

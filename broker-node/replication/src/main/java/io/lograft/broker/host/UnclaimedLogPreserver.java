@@ -114,7 +114,7 @@ public final class UnclaimedLogPreserver {
             throws IOException {
         Set<String> unclaimed = unclaimedIn(storage, image, self);
         for (String name : unclaimed) {
-            link(storage, name, placeOf(image), name, "is not in the restored metadata");
+            link(storage, name, placeOf(image), name, "is not in the metadata, which may have been restored");
         }
         // A first segment may still have deleted records, which an import must not bring back.
         Map<TopicPartition, Long> starts = new TreeMap<>();

@@ -77,7 +77,14 @@ final class IsrPolicy {
 
     /** Returns true if the confirmed ISR has its minimum size, and no replica outside it may be elected. */
     boolean mayCommit() {
-        return Long.bitCount(confirmed) >= followers.configuration().minimum() && !awaitsConfirmation;
+        return Long.bitCount(confirmed) >= followers.configuration().minimum()
+                && !awaitsConfirmation
+                && !hasMissingLogs();
+    }
+
+    /** Any proposal lets missing logs go, because their replicas may have to be refilled before an ISR can be confirmed. */
+    private boolean hasMissingLogs() {
+        return !followers.configuration().election().missing().isEmpty();
     }
 
     /**
@@ -128,7 +135,7 @@ final class IsrPolicy {
                 && !outranksOldCopies(log.logEndOffset())
                 && followers.leastPosition(wanted) >= epochStartOffset;
         boolean confirms = (awaitsConfirmation || namesGap) && mayConfirm(wanted, mode);
-        if (outstanding || wanted != confirmed || changesMode || confirms) {
+        if (outstanding || wanted != confirmed || changesMode || confirms || hasMissingLogs()) {
             propose(new Proposal(wanted, mode, namesGap ? epochGap : EpochGap.NONE), nowMs, effects);
         }
     }

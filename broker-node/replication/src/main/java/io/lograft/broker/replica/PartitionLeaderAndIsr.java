@@ -160,6 +160,14 @@ public record PartitionLeaderAndIsr(
         return member(self).filter(own -> !own.countsInElections()).isPresent();
     }
 
+    /**
+     * Returns true if an empty log may take the place of this broker's missing or damaged one. Before that, the log may
+     * return, and be the only one with all committed records.
+     */
+    public boolean mayReplaceLog() {
+        return leader.isPresent() && !election.missing().contains(self);
+    }
+
     /** Returns true if this broker has a replica, and the metadata has this process's broker epoch for it. */
     public boolean isCurrentIncarnation() {
         return member(self).filter(own -> own.brokerEpoch() == selfBrokerEpoch).isPresent();

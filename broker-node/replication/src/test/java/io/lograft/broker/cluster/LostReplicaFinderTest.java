@@ -65,7 +65,10 @@ class LostReplicaFinderTest {
 
     private List<LostReplica> find(StartupState found, Map<PartitionId, LogState> logs, Set<PartitionId> damaged) {
         return LostReplicaFinder.find(
-                image, SELF, List.of(new LostReplicaFinder.Directory(DIRECTORY, found, logs, damaged)), true);
+                image,
+                SELF,
+                List.of(new LostReplicaFinder.Directory(DIRECTORY, found, logs, damaged, Set.of(), Map.of(), Set.of())),
+                true);
     }
 
     private static Map<PartitionId, LogState> log(FlushMode mode) {
@@ -154,7 +157,13 @@ class LostReplicaFinderTest {
                 FlushMode.QUORUM,
                 EpochGap.NONE);
         LostReplicaFinder.Directory directory = new LostReplicaFinder.Directory(
-                DIRECTORY, new StartupState(false, LAST_UNFENCED, false), log(FlushMode.COMMIT), Set.of());
+                DIRECTORY,
+                new StartupState(false, LAST_UNFENCED, false),
+                log(FlushMode.COMMIT),
+                Set.of(),
+                Set.of(),
+                Map.of(),
+                Set.of());
         return LostReplicaFinder.find(image.apply(22, List.of(partition)), SELF, List.of(directory), true);
     }
 

@@ -222,7 +222,10 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         replicas.repairBy(repairs);
         replicas.recover(LogConfig.DEFAULTS);
         if (isUnfenced) {
-            hosts.onEach(storage -> storage.recordUnfenced("cluster", BROKER_EPOCH));
+            hosts.onEach(storage -> {
+                storage.recordUnfenced("cluster", BROKER_EPOCH);
+                storage.directory().forgetMissingLogs(any -> true);
+            });
         }
         if (allowsInventoryFiles) {
             hosts.onEach(storage -> {

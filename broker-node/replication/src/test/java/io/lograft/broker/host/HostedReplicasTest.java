@@ -79,7 +79,13 @@ final class HostedReplicasTest {
     private static final String SET_ASIDE = "orders-0." + OLD.id().topic() + "-damaged";
     private static final String REMOVED = "orders-0." + OLD.id().topic() + "-removed";
     private static final String KEPT = "orders-0." + OLD.id().topic() + ".1-kept";
-    private static final LostReplica WHOLLY_LOST = new LostReplica(OLD.id(), LostReplica.Cause.DISK, -1, 0);
+    private static final LostReplica MISSING = new LostReplica(
+            OLD.id(),
+            LostReplica.Cause.DISK,
+            -1,
+            0,
+            Optional.of(new LostReplica.Missing(false, false)),
+            Optional.empty());
     private static final LostReplica RESTARTED = new LostReplica(OLD.id(), LostReplica.Cause.RESTART, 0, 2);
     private static final long RETRY_MS = 5_000;
     private static final long REVIEW_MS = 500;
@@ -161,7 +167,7 @@ final class HostedReplicasTest {
         broker.stop();
         moveFolderTo("elsewhere");
 
-        assertThat(lossesOfAStart()).containsExactly(new LostReplica(OLD.id(), LostReplica.Cause.DISK, -1, 0));
+        assertThat(lossesOfAStart()).containsExactly(MISSING);
     }
 
     @Test
@@ -187,7 +193,7 @@ final class HostedReplicasTest {
 
         placeInMetadata(List.of(1, 2), List.of(1, 2));
 
-        assertThat(lossesOfAStart()).doesNotContain(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).doesNotContain(MISSING);
     }
 
     @Test
@@ -196,11 +202,11 @@ final class HostedReplicasTest {
         files.crash(FaultyFileStore.Loss.ALL, 0);
         moveFolderTo("elsewhere");
         broker.isUnfenced = false;
-        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).containsExactly(MISSING);
         broker.stop();
         broker.isUnfenced = true;
-        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
-        assertThat(lossesOfAStart()).doesNotContain(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).containsExactly(MISSING);
+        assertThat(lossesOfAStart()).doesNotContain(MISSING);
     }
 
     @Test
@@ -209,7 +215,7 @@ final class HostedReplicasTest {
         broker.configure(sealed(OLD));
         broker.stop();
         files.rename(sealed(OLD).name().toString(), "elsewhere");
-        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).containsExactly(MISSING);
     }
 
     @Test
@@ -217,7 +223,7 @@ final class HostedReplicasTest {
         createInMetadata(OLD, MetadataVersion.LATEST);
         broker.stop();
         moveFolderTo("elsewhere");
-        assertThat(lossesOfAStart()).doesNotContain(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).doesNotContain(MISSING);
     }
 
     @ParameterizedTest
@@ -231,7 +237,7 @@ final class HostedReplicasTest {
                 "version=1\ncluster.id=cluster\ndirectory.id=" + broker.first.id + "\nbroker.id=1\nbroker.epoch=5");
         files.rename(lost, lost + ".gone");
         broker.allowsInventoryFiles = false;
-        assertThat(lossesOfAStart()).containsExactly(WHOLLY_LOST);
+        assertThat(lossesOfAStart()).containsExactly(MISSING);
     }
 
     @Test

@@ -26,6 +26,7 @@ class ComparedLogsTest {
     private int minimum = 2;
     private Set<BrokerId> target = Set.of();
     private Set<BrokerId> absent = Set.of();
+    private Set<BrokerId> missing = Set.of();
     private EpochGap storedGap = EpochGap.NONE;
 
     @Test
@@ -37,6 +38,20 @@ class ComparedLogsTest {
 
         configure(1, 2, inSync(1), inSync(2), out(3));
 
+        assertThat(f.replica.highWatermark()).isEqualTo(END);
+    }
+
+    @Test
+    void aLeaderCommitsNothingWhileAMissingLogMayReturnAndEndsThatByAProposal() {
+        missing = Set.of(broker(3));
+        configure(1, 2, inSync(1), inSync(2), out(3));
+        join(2, END);
+
+        assertThat(f.only(ProposeIsr.class).members()).hasSize(2);
+        assertThat(f.replica.highWatermark()).isZero();
+
+        missing = Set.of();
+        configure(1, 2, inSync(1), inSync(2), out(3));
         assertThat(f.replica.highWatermark()).isEqualTo(END);
     }
 
@@ -177,6 +192,6 @@ class ComparedLogsTest {
                 -1,
                 0,
                 new CommitModes(COMMIT, COMMIT, target),
-                new ElectionState(true, storedGap, absent)));
+                new ElectionState(true, storedGap, absent, missing)));
     }
 }

@@ -9,6 +9,7 @@ import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LogDirectoryRegistry;
 import io.lograft.broker.host.LogDirectoryStatusReporter;
 import io.lograft.broker.host.MetadataCopyKeeper;
+import io.lograft.broker.host.MissingLogWatch;
 import io.lograft.broker.host.RecoveredLogs;
 import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.life.ReplicaLifecycle;
@@ -61,6 +62,7 @@ final class BrokerStartup implements MetadataImageListener {
     private final FollowerToLeaderStreams leaders;
     private final MetadataCopyKeeper metadataCopies;
     private final BrokerReadiness readiness;
+    private final MissingLogWatch missingLogs;
 
     private CompletableFuture<Void> mayJoin;
     private LogConfig logConfig;
@@ -89,6 +91,7 @@ final class BrokerStartup implements MetadataImageListener {
         this.leaders = parts.leaders();
         this.metadataCopies = parts.metadataCopies();
         this.readiness = readiness;
+        this.missingLogs = new MissingLogWatch(self, hosts);
     }
 
     /**
@@ -143,6 +146,7 @@ final class BrokerStartup implements MetadataImageListener {
     }
 
     private void compareMetadata(long epoch, Map<DirectoryId, RecoveredLogs> result) {
+        missingLogs.recovered(result);
         metadataCopies
                 .compare()
                 .thenCompose(compared -> replicas.reclaim(result, logConfig))
@@ -214,6 +218,11 @@ final class BrokerStartup implements MetadataImageListener {
                     List<LostReplica> lost = hosts.losses(image, self, result);
                     int lostCount = 0;
                     for (LostReplica replica : lost) {
+                        replica.foundIn()
+                                .ifPresent(directory -> LOG.warn(
+                                        "{}: its log is in {}, so that becomes its log directory",
+                                        image.nameOf(replica.partition()),
+                                        hosts.pathOf(directory)));
                         Optional<String> reason = reason(replica);
                         if (reason.isPresent()) {
                             lostCount++;
@@ -234,7 +243,12 @@ final class BrokerStartup implements MetadataImageListener {
 
     private static Optional<String> reason(LostReplica replica) {
         return switch (replica.cause()) {
-            case DISK -> Optional.of("it is missing, damaged or an old copy");
+            case DISK ->
+                Optional.of("it is missing, damaged or an old copy"
+                        + (replica.missing().isPresent()
+                                ? "; if log.dirs is wrong, a disk is not mounted or its folder was moved, put that"
+                                        + " right and restart this broker"
+                                : ""));
             case UNFLUSHED_TAIL ->
                 Optional.of("records that were not fsynced before the last stop may be lost; it ends at "
                         + replica.logEndOffset());
@@ -254,6 +268,9 @@ final class BrokerStartup implements MetadataImageListener {
 
             long epoch = brokerEpoch;
             hosts.onEach(storage -> storage.recordUnfenced(session.clusterId(), epoch));
+        }
+        if (unfencedEpoch >= 0) {
+            missingLogs.imageChanged(image);
         }
         allowFormat(image, Feature.LOG_INVENTORY, LogDirectory::allowInventoryFile);
         allowFormat(image, Feature.INVENTORY_CHANGES, LogDirectory::allowInventoryChanges);

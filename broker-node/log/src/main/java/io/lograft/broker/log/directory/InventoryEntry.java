@@ -37,6 +37,11 @@ public record InventoryEntry(LogFolder folder, Optional<TopicId> topic, Offsets 
         return folder.state();
     }
 
+    /** Returns true if no inventory has given this log checkpoints, as is so for a folder that an operator has put here. */
+    boolean isUnlisted() {
+        return offsets.equals(Offsets.UNKNOWN);
+    }
+
     public InventoryEntry with(Offsets newer) {
         return new InventoryEntry(folder, topic, newer);
     }

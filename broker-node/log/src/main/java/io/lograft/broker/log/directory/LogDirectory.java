@@ -24,8 +24,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -39,7 +41,8 @@ import java.util.stream.Collectors;
  * #writeCheckpoints} and {@link #closeCleanly}.
  *
  * <p>A process may crash again before it reports such a loss. So the evidence is kept until {@link #lossesReported}:
- * the old boot id after a machine crash, the absence of the clean-shutdown marker, and the entries of missing logs.
+ * the old boot id after a machine crash, and the absence of the clean-shutdown marker. The entries of missing logs
+ * stay until {@link #forgetMissingLogs}.
  */
 public final class LogDirectory implements AutoCloseable {
 
@@ -54,6 +57,15 @@ public final class LogDirectory implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         InUseException(String message) {
+            super(message);
+        }
+    }
+
+    /** An operator has renamed, copied or moved a folder, so that it would be taken for another log or a damaged one. */
+    public static final class MisplacedFolderException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        MisplacedFolderException(String message) {
             super(message);
         }
     }
@@ -75,7 +87,9 @@ public final class LogDirectory implements AutoCloseable {
     private final LogInventory inventory;
     private final DirectoryJournals journals;
     private final SetAsideLogs setAsideLogs;
+    private final ArrivedLogs arrived;
     private final Set<TopicPartition> repaired = new TreeSet<>();
+
     private boolean hasFailed;
     private boolean isLossKnown;
 
@@ -95,6 +109,7 @@ public final class LogDirectory implements AutoCloseable {
         this.lastStop = new LastStop(
                 store.exists(CLEAN), !bootId.isEmpty() && (recorded.equals(cacheId) || recorded.equals(bootId)));
         this.inventory = new LogInventory(store, meta);
+        this.arrived = new ArrivedLogs(store, inventory, journals, lastStop.isClean());
         this.setAsideLogs = new SetAsideLogs(store, inventory, journals);
         AtomicFileIo.readText(store, REPAIRED)
                 .lines()
@@ -183,8 +198,6 @@ public final class LogDirectory implements AutoCloseable {
      * relies on them.
      */
     public void lossesReported() throws IOException {
-        inventory.forgetMissing();
-        inventory.writeIfDue();
         if (!repaired.isEmpty() && store.delete(REPAIRED)) {
             store.syncDirectory("");
         }
@@ -194,11 +207,30 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Forgets these of the {@link #missingLogs}, once the cluster knows of their loss and no longer waits for them. Until
+     * then a log may return, and needs its checkpoints, its journal and a recovery.
+     */
+    public void forgetMissingLogs(Predicate<InventoryEntry> isGivenUp) throws IOException {
+        inventory.forgetMissing(isGivenUp);
+        inventory.writeIfDue();
+    }
+
     // ---- what the directory holds
 
     /** Returns the logs in this state, also those that may not open. */
     public List<InventoryEntry> logs(LogFolder.State state) throws IOException {
         return inventory.entries(state);
+    }
+
+    /**
+     * Compares the folders with the inventory, and returns those that an operator has put here. It changes no file.
+     *
+     * @throws MisplacedFolderException if the directory must not be used before an operator has put a folder right
+     */
+    public ArrivedLogs survey() throws IOException {
+        arrived.find();
+        return arrived;
     }
 
     /** Returns the logs and copies that were listed at startup, but had no folder. Their records are lost. */
@@ -244,7 +276,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Opens the log or the copy in this folder, like {@link #openPartition}. */
     public PartitionLog openLog(LogFolder folder, LogConfig config, long nowMs) throws IOException {
-        return openLog(folder, lastStop.isClean(), config, nowMs);
+        return openLog(folder, lastStop.isClean() && !arrived.needsRecovery(folder), config, nowMs);
     }
 
     private PartitionLog openLog(LogFolder folder, boolean wasClosedCleanly, LogConfig config, long nowMs)
@@ -321,7 +353,8 @@ public final class LogDirectory implements AutoCloseable {
             deleteTree(unfinished);
         }
         LogFolderFiles files = new LogFolderFiles(store, unfinished);
-        files.createEmpty(topicId, mode);
+        files.createEmpty(
+                topicId, mode, inventory.mayAppend() ? OptionalInt.of(name.partition()) : OptionalInt.empty());
         if (inventory.mayListFormerLog(LogFolder.inUse(name))) {
             files.disownCheckpoints();
         }
@@ -347,10 +380,12 @@ public final class LogDirectory implements AutoCloseable {
 
     /**
      * Deletes the journals of crashed processes, once all logs have been opened. One stays if a log that could not be
-     * opened relies on it. Any thread. Costs an fsync for each partition.
+     * opened relies on it, and all stay while a log is missing. Any thread. Costs an fsync for each partition.
      */
     public void deleteFormerJournals() throws IOException {
-        journals.deleteFormer(partitionDirectories());
+        if (missingLogs().isEmpty()) {
+            journals.deleteFormer(partitionDirectories());
+        }
     }
 
     /** Returns true if this directory already contained a write-ahead journal when it was opened. */
@@ -520,13 +555,14 @@ public final class LogDirectory implements AutoCloseable {
 
     /**
      * Writes the mark of a clean stop and unlocks; every log must have been closed cleanly, before its checkpoint. No
-     * mark is written while a loss is unreported: the next start would trust logs that may have lost records.
+     * mark is written while a loss is unreported or a log is missing: the next start would trust logs that may have lost
+     * records.
      */
     public void closeCleanly() throws IOException {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");
         inventory.writeView();
         journals.closeCleanly(partitionDirectories());
-        if (isLossKnown) {
+        if (isLossKnown && missingLogs().isEmpty()) {
             AtomicFileIo.replaceText(store, CLEAN, bootId);
         }
         lock.close();

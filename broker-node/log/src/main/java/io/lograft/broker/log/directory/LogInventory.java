@@ -5,10 +5,11 @@ import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.model.TopicId;
+import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,6 +54,9 @@ final class LogInventory {
     /** The entries of the inventory file, until they are compared with the folders. */
     private List<InventoryEntry> stored = List.of();
 
+    /** Whether an inventory file was read, so that a folder which it does not list is new here. */
+    private boolean isIntact;
+
     private boolean isSurveyed;
     private boolean mayConvert;
     private boolean mayAppend;
@@ -91,7 +95,8 @@ final class LogInventory {
         InventoryStore.Stored read = files.read();
         stored = read.entries();
         needsRewrite = !read.isCompact();
-        if (read.damaged().size() == 2 && stored.isEmpty()) {
+        isIntact = read.damaged().size() < 2 || !stored.isEmpty();
+        if (!isIntact) {
             warnings.add(InventoryFile.NAME + " and its copy are missing or damaged, and are rebuilt from the folders;"
                     + " deleted records of a log's first segment may be readable again");
         } else {
@@ -111,29 +116,58 @@ final class LogInventory {
         }
         InventoryComparison result =
                 InventoryComparison.of(meta.hasInventory() ? stored : byName.toEntries(folders), found);
+        if (isIntact) {
+            requireOneFolderEach(result.present());
+        }
         result.present()
                 .forEach(entry -> present.get(entry.state()).put(entry.folder().name(), entry));
         missing.addAll(result.missing());
         needsRewrite |= !meta.hasInventory() || !stored.equals(all());
         // The stored entries may be those of an interrupted change, until they are written again.
         hasStaleEntries = needsRewrite && meta.hasInventory();
-        result.present().stream()
-                .filter(entry -> entry.offsets().equals(InventoryEntry.Offsets.UNKNOWN))
-                .forEach(entry -> unwritten.add(entry.folder()));
+        result.present().stream().filter(InventoryEntry::isUnlisted).forEach(entry -> unwritten.add(entry.folder()));
         isWriteDue = needsRewrite;
         stored = List.of();
         isSurveyed = true;
     }
 
-    /** Returns what a folder tells about itself. Only a copy's name is sure to have the right topic id. */
-    InventoryEntry inspect(LogFolder folder) throws IOException {
-        Optional<TopicId> topic = folder.state() == LogFolder.State.COPY ? folder.topic() : readTopic(folder);
-        return new InventoryEntry(folder, topic, InventoryEntry.Offsets.UNKNOWN);
+    /** A broker renames a log that has another topic's name, and would replace the original with its copy. */
+    private void requireOneFolderEach(List<InventoryEntry> logs) throws LogDirectory.MisplacedFolderException {
+        Map<PartitionId, InventoryEntry> byId = new HashMap<>();
+        for (InventoryEntry log : logs) {
+            InventoryEntry twin =
+                    log.state() == LogFolder.State.IN_USE && log.id().isPresent()
+                            ? byId.put(log.id().get(), log)
+                            : null;
+            if (twin != null && (twin.isUnlisted() || log.isUnlisted())) {
+                throw new LogDirectory.MisplacedFolderException(
+                        "the folders " + twin.folder().name() + " and "
+                                + log.folder().name() + " in " + store + " have the same partition; move the copy, "
+                                + (twin.isUnlisted() ? twin : log).folder().name() + ", out of the log directory");
+            }
+        }
     }
 
-    private Optional<TopicId> readTopic(LogFolder folder) throws IOException {
+    /** Returns what a folder tells about itself. Only a copy's name is sure to have the right topic id. */
+    InventoryEntry inspect(LogFolder folder) throws IOException {
+        if (folder.state() == LogFolder.State.COPY) {
+            return new InventoryEntry(folder, folder.topic(), InventoryEntry.Offsets.UNKNOWN);
+        }
+        Optional<LogFolderFiles.Owner> owner = readOwner(folder);
+        int named = folder.partition().partition();
+        int stated = owner.map(known -> known.partition().orElse(named)).orElse(named);
+        if (stated != named && folder.state() == LogFolder.State.IN_USE && !isSurveyed) {
+            throw new LogDirectory.MisplacedFolderException("the folder " + folder.name() + " in " + store
+                    + " has the log of partition " + stated + "; rename it to "
+                    + folder.partition().topic() + "-"
+                    + stated + ", or move it out of the log directory");
+        }
+        return new InventoryEntry(folder, owner.map(LogFolderFiles.Owner::topic), InventoryEntry.Offsets.UNKNOWN);
+    }
+
+    private Optional<LogFolderFiles.Owner> readOwner(LogFolder folder) throws IOException {
         try {
-            return new LogFolderFiles(store, folder.name()).readTopic();
+            return new LogFolderFiles(store, folder.name()).readOwner();
         } catch (IOException failed) {
             if (DiskFault.of(failed) != DiskFault.FILE) {
                 throw failed;
@@ -148,6 +182,13 @@ final class LogInventory {
     synchronized List<InventoryEntry> entries(LogFolder.State state) throws IOException {
         survey();
         return List.copyOf(present.get(state).values());
+    }
+
+    /** Returns the logs in use to which the inventory has given no checkpoints, unless the inventory itself was lost. */
+    synchronized List<InventoryEntry> unlistedLogs() throws IOException {
+        return entries(LogFolder.State.IN_USE).stream()
+                .filter(log -> isIntact && log.isUnlisted())
+                .toList();
     }
 
     synchronized Optional<InventoryEntry> find(LogFolder folder) throws IOException {
@@ -238,9 +279,9 @@ final class LogInventory {
         }
     }
 
-    synchronized void forgetMissing() throws IOException {
+    synchronized void forgetMissing(Predicate<InventoryEntry> isGivenUp) throws IOException {
         survey();
-        if (removeMissing(any -> true)) {
+        if (removeMissing(isGivenUp)) {
             noteStaleEntry();
         }
     }
@@ -292,6 +333,10 @@ final class LogInventory {
     /** Lets later writes append their changes to the inventory file. */
     synchronized void allowAppends() {
         mayAppend = true;
+    }
+
+    synchronized boolean mayAppend() {
+        return mayAppend;
     }
 
     private boolean mayBeReadByName() {

@@ -11,6 +11,8 @@ public final class AtomicFileIo {
     /** Greatest size that is read; more is taken for damage. */
     private static final long SIZE_BYTES_MAX = 256L << 20;
 
+    private static final int COPY_BYTES = 1 << 20;
+
     private AtomicFileIo() {}
 
     /** Reads all bytes of a file; fails if it is missing. */
@@ -54,6 +56,21 @@ public final class AtomicFileIo {
         }
         store.rename(temporary, path);
         store.syncDirectory(parent(path));
+    }
+
+    /** Copies a file of any size to another store, durably and in one step. */
+    public static void copy(FileStore source, FileStore target, String path) throws IOException {
+        String temporary = path + ".tmp";
+        try (LogFile from = source.open(path, FileStore.OpenMode.READ);
+                LogFile to = target.open(temporary, FileStore.OpenMode.REPLACE)) {
+            ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
+            for (long position = 0; from.read(buffer.clear(), position) > 0; position += buffer.limit()) {
+                to.write(position, buffer.flip());
+            }
+            to.force();
+        }
+        target.rename(temporary, path);
+        target.syncDirectory(parent(path));
     }
 
     /** Like {@link #replace}, for a file that only its owner may read. */

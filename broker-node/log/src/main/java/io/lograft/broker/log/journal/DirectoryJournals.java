@@ -1,6 +1,7 @@
 package io.lograft.broker.log.journal;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /**
  * Holds the write-ahead journals of one log directory: the journal that this process writes, and any that crashed
@@ -36,7 +39,7 @@ public final class DirectoryJournals {
         this.store = store;
         this.former = store.list("").stream()
                 .flatMap(name -> JournalId.ofFile(name).stream())
-                .toList();
+                .collect(Collectors.toCollection(CopyOnWriteArrayList::new));
     }
 
     public boolean hasFormer() {
@@ -102,6 +105,26 @@ public final class DirectoryJournals {
         }
         try (LogFile file = store.open(id.fileName(), FileStore.OpenMode.READ)) {
             return JournalIndex.read(id, file::read, file.sizeBytes());
+        }
+    }
+
+    /** Returns the file name of a journal that a partition's directory relies on, and that this log directory lacks. */
+    public Optional<String> firstMissingFor(String partition) throws IOException {
+        for (JournalId id : namedIn(partition)) {
+            if (!store.exists(id.fileName())) {
+                return Optional.of(id.fileName());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Copies the journals that a partition's directory relies on from the log directory that it was moved from, durably. */
+    public void copyFor(String partition, FileStore source) throws IOException {
+        for (JournalId id : namedIn(partition)) {
+            if (!store.exists(id.fileName()) && source.exists(id.fileName())) {
+                AtomicFileIo.copy(source, store, id.fileName());
+                former.add(id);
+            }
         }
     }
 

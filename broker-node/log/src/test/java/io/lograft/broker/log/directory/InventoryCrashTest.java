@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -134,7 +135,7 @@ final class InventoryCrashTest {
             } else {
                 checkpoints.put(topic, Set.of(0L, ++lastOffset));
                 String copy = LogFolder.ofCopy(name, topic).name();
-                new LogFolderFiles(disk, copy + "-new").createEmpty(topic, FlushMode.COMMIT);
+                new LogFolderFiles(disk, copy + "-new").createEmpty(topic, FlushMode.COMMIT, OptionalInt.empty());
                 disk.syncDirectory(copy + "-new");
                 disk.rename(copy + "-new", copy);
                 disk.syncDirectory("");
@@ -191,6 +192,7 @@ final class InventoryCrashTest {
                     .allMatch(isExcused.or(
                             entry -> lost.isPresent() && entry.topic().equals(lost)));
             directory.lossesReported();
+            directory.forgetMissingLogs(any -> true);
             for (TopicId topic : TOPICS) {
                 check(topic, when);
             }

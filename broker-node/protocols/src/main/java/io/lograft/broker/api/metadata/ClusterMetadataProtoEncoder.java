@@ -121,6 +121,7 @@ public final class ClusterMetadataProtoEncoder {
                 .addAllIsr(numbers(partition.isr()))
                 .addAllEligible(numbers(partition.eligible()))
                 .addAllDoubtful(numbers(partition.doubtful()))
+                .addAllMissingLogs(numbers(partition.missingLogs()))
                 .addAllOffsetGaps(gaps.bounds())
                 .setLastUncleanEpoch(partition.lastUncleanEpoch());
         partition

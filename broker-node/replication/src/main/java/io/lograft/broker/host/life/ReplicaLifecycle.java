@@ -28,13 +28,15 @@ import java.util.stream.Stream;
  *                     and its old log is deleted
  *                   it is wanted, and no old files are in the way OPENING
  *                   it is wanted, its files are damaged,          KEPT_DAMAGED
- *                     and the partition has no leader
- * KEPT_DAMAGED      the partition has a leader                    LEAVING
+ *                     and no leader could refill it
+ * KEPT_DAMAGED      a leader can refill it                        LEAVING
  * CHOOSING          the metadata assigns a directory              IDLE
  * OPENING           the log is open                               RUNNING
+ *                   it has no log, and no leader could refill it  MISSING
  *                   the disk is full                              WAITING_FOR_ROOM
  *                   the files cannot be used, or not yet          UNUSABLE
  *                   the directory has failed                      OFFLINE
+ * MISSING           a leader can refill it                        OPENING
  * WAITING_FOR_ROOM  the disk has room                             OPENING
  * UNUSABLE          a few seconds pass, or the metadata changes   OPENING
  * RUNNING           a move to another directory closes the log    MOVING
@@ -49,7 +51,7 @@ import java.util.stream.Stream;
  * SUSPENDED         the broker has a new epoch                    REOPENING
  * REOPENING         the replica has stopped                       OPENING, which recovers the log
  * (about to open)   its topic has another name now                MISNAMED, instead of OPENING
- * MISNAMED, RUNNING a new name is reserved for it                 RENAMING; also from KEPT_DAMAGED and OFFLINE
+ * MISNAMED, RUNNING a new name is reserved for it                 RENAMING; also from KEPT_DAMAGED, MISSING, OFFLINE
  * RENAMING          the files have the new name                   IDLE; a failure is handled as in OPENING
  * LEAVING           the replica has stopped                       IDLE; files are deleted, or set aside if damaged
  * </pre>
@@ -64,6 +66,7 @@ public final class ReplicaLifecycle {
         KEPT_DAMAGED,
         CHOOSING,
         OPENING,
+        MISSING,
         WAITING_FOR_ROOM,
         UNUSABLE,
         OFFLINE,
@@ -154,8 +157,13 @@ public final class ReplicaLifecycle {
                 }
             }
             case KEPT_DAMAGED -> {
-                if (isDisplaced() || hasLeader()) {
+                if (isDisplaced() || mayReplaceLog()) {
                     leave(effects);
+                }
+            }
+            case MISSING -> {
+                if (isDisplaced() || mayReplaceLog()) {
+                    reopenFrom(State.MISSING, effects);
                 }
             }
             case MISNAMED -> reopenFrom(State.MISNAMED, effects);
@@ -249,7 +257,7 @@ public final class ReplicaLifecycle {
      */
     private void replaceOnceThereIsALeader(List<ReplicaLifecycleEffect> effects) {
         replaced = wanted.location();
-        if (hasLeader()) {
+        if (mayReplaceLog()) {
             delete(wanted.location(), effects);
             return;
         }
@@ -261,8 +269,8 @@ public final class ReplicaLifecycle {
                         + " comes back, stop this broker and run \"lograft log repair\""));
     }
 
-    private boolean hasLeader() {
-        return wanted.spec().configuration().leader().isPresent();
+    private boolean mayReplaceLog() {
+        return wanted.spec().configuration().mayReplaceLog();
     }
 
     /**
@@ -347,6 +355,10 @@ public final class ReplicaLifecycle {
                         location.directory(),
                         new InactiveReplicaFiles(Optional.of(location.id()), Condition.UNREADABLE));
                 retryLater(effects);
+            }
+            case NO_LEADER -> {
+                change(from, State.MISSING);
+                idleFiles.remove(location.directory());
             }
             case FILES_OF_ANOTHER_TOPIC -> leave(effects);
             case FAILED_DIRECTORY -> change(from, State.OFFLINE);
@@ -560,6 +572,7 @@ public final class ReplicaLifecycle {
         boolean isAtRest = state == State.RUNNING
                 || state == State.MISNAMED
                 || state == State.KEPT_DAMAGED
+                || state == State.MISSING
                 || state == State.OFFLINE;
         return isAtRest && isMisnamed();
     }
@@ -615,8 +628,17 @@ public final class ReplicaLifecycle {
         boolean isUnsound = switch (state) {
             case KEPT_DAMAGED, HALTING, GIVEN_UP, SUSPENDING, SUSPENDED, REOPENING, LEAVING ->
                 location.directory().equals(directory);
-            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING, MISNAMED, RENAMING ->
-                false;
+            case IDLE,
+                    CHOOSING,
+                    OPENING,
+                    MISSING,
+                    WAITING_FOR_ROOM,
+                    UNUSABLE,
+                    OFFLINE,
+                    RUNNING,
+                    MOVING,
+                    MISNAMED,
+                    RENAMING -> false;
         };
         InactiveReplicaFiles files = idleFiles.get(directory);
         return !isUnsound && (files == null || !files.needRecovery());

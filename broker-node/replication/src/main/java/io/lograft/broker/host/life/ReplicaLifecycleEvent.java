@@ -45,6 +45,8 @@ public sealed interface ReplicaLifecycleEvent {
 
     /** The reason why a log was not opened. */
     enum BlockedReason {
+        /** There is no log, and an empty one must not take its place yet. */
+        NO_LEADER,
         NO_ROOM,
         SHORTAGE,
         UNUSABLE_FILES,
