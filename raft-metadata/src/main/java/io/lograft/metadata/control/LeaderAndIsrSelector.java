@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
@@ -148,12 +149,19 @@ final class LeaderAndIsrSelector {
     /**
      * Returns the best leader for an unclean election, or empty if no replica is live. That is the live replica that
      * reported the longest log. Without reports, it is the first live one in assignment order, preferably not draining.
+     * A replica without a report may lag, but that is better than a log which is known to have nothing.
      */
     Optional<BrokerId> bestUncleanCandidate(PartitionChangeBuilder draft) {
         List<BrokerId> live = members(
                 draft, draft.replicas().stream().map(ReplicaAssignment::broker).toList());
-        return ReplicaReport.longest(liveReports(draft).toList())
-                .map(ReplicaReport::broker)
+        Optional<ReplicaReport> longest =
+                ReplicaReport.longest(liveReports(draft).toList());
+        Optional<BrokerId> unreported =
+                live.stream().filter(broker -> draft.reportOf(broker).isEmpty()).findFirst();
+        boolean hasNothing = longest.filter(report -> report.logEndOffset() > 0).isEmpty();
+        return unreported
+                .filter(any -> hasNothing && image.supports(Feature.RETURNING_LOGS))
+                .or(() -> longest.map(ReplicaReport::broker))
                 .or(() -> live.stream().findFirst());
     }
 
