@@ -179,7 +179,12 @@ public final class SimCluster {
                 ? tenant.isEmpty() && world.chance(0.3)
                 : mutation == Mutation.MOVED_COPY_DROPPED;
         for (int id = 1; id <= brokers; id++) {
-            machines.add(new SimMachine(this, id, hasSeveralDisks ? world.between(2, 3) : 1));
+            machines.add(new SimMachine(
+                    this,
+                    id,
+                    hasSeveralDisks
+                            ? world.between(2, 3)
+                            : tenant.map(SimTenant::diskCount).orElse(1)));
         }
         this.hasJournals = mutation == Mutation.NONE
                 ? seed % RUNS_PER_NO_JOURNAL != 4

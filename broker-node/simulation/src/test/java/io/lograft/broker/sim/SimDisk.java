@@ -166,6 +166,11 @@ public final class SimDisk implements ConfiguredLogDirectory {
         files.clock(wallMs);
     }
 
+    /** Replaces this disk's files with a copy of another's. */
+    public void becomeCopyOf(SimDisk original) {
+        files = original.files.copy();
+    }
+
     /** Clones the disk, for {@link #putCopyBack}. */
     public void copy() {
         oldCopy = files.copy();

@@ -376,6 +376,7 @@ final class SimFaults {
                 .image()
                 .broker(new BrokerId(machine.id()))
                 .map(broker -> broker.directories().offline().stream()
+                        .filter(directory -> !directory.isRemoved())
                         .mapToLong(BrokerDirectories.Offline::lastUnfencedEpoch)
                         .findFirst()
                         .orElse(broker.lastUnfencedEpoch()))

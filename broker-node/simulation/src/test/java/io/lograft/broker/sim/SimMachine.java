@@ -7,6 +7,7 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -22,6 +23,8 @@ public final class SimMachine {
     private final SimStorage storage;
     private final SimCpu cpu;
 
+    private List<SimDisk> logDirectories;
+    private boolean isKeptStopped;
     private SimProcess process;
     private int fsyncMaxMs = FSYNC_MS_MAX;
     private int fsyncMinMs = 1;
@@ -42,6 +45,16 @@ public final class SimMachine {
                         .mapToObj(disk ->
                                 new SimDisk(world, cluster.mutation(), "disk " + id + "." + disk, this::ownWallMs))
                         .toList());
+        this.logDirectories = storage.disks();
+    }
+
+    /** Sets {@code log.dirs} for the processes that start from now on. */
+    public void configure(List<SimDisk> disks) {
+        logDirectories = disks;
+    }
+
+    List<SimDisk> logDirectories() {
+        return logDirectories;
     }
 
     public int id() {
@@ -95,8 +108,19 @@ public final class SimMachine {
 
     // ---- life and death
 
+    /** Lets no process start until {@link #allowStart}. */
+    public void keepStopped() {
+        isKeptStopped = true;
+    }
+
+    /** Ends {@link #keepStopped}, and starts a process. */
+    public void allowStart() {
+        isKeptStopped = false;
+        start();
+    }
+
     public void start() {
-        if (process != null || cluster.isLost()) {
+        if (process != null || isKeptStopped || cluster.isLost()) {
             return;
         }
         world.trace(() -> "broker " + id + " starts");

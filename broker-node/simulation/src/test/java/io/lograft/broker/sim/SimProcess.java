@@ -91,8 +91,7 @@ public final class SimProcess implements SimThreads.Processor {
         this.world = cluster.world();
         this.machine = machine;
         threads = new SimThreads(world, this);
-        storages = LockedLogDirectories.open(
-                brokerId(), List.copyOf(machine.storage().disks()));
+        storages = LockedLogDirectories.open(brokerId(), List.copyOf(machine.logDirectories()));
         watch = new ProcessWatch(cluster, this);
         // A broker's port is its id.
         BrokerChannelFactory dialer = (host, port) -> new SimChannel(cluster, this, port);
@@ -216,7 +215,7 @@ public final class SimProcess implements SimThreads.Processor {
             return task;
         }
         DiskOperationTimer.Kind kind = isSlowWrite ? DiskOperationTimer.Kind.WRITE : DiskOperationTimer.Kind.FSYNC;
-        List<DiskOperationTimer.Running> operations = machine.storage().disks().stream()
+        List<DiskOperationTimer.Running> operations = machine.logDirectories().stream()
                 .map(disk -> disk.timer().begin(kind, 0))
                 .toList();
         return () -> {

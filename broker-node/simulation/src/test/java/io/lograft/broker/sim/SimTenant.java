@@ -23,6 +23,11 @@ public interface SimTenant {
     /** A replica is about to compact the records below this offset. */
     void compacts(PartitionId partition, long end);
 
+    /** Returns the number of disks of each machine. */
+    default int diskCount() {
+        return 1;
+    }
+
     /** Returns the brokers' settings for logs, given those of the simulator. */
     default LogConfig logDefaults(LogConfig usual) {
         return usual;

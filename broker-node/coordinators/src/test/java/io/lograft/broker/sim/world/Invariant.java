@@ -141,6 +141,8 @@ public enum Invariant {
     // ---- damaged files
     /** A broker never destroys the last intact copy of a record. */
     LAST_COPY_KEPT,
+    /** Once an operator's slip is taken back, all replicas return by themselves, with every acknowledged record. */
+    SLIP_COSTS_NOTHING,
     /** Each record with an intact copy is read again without an operator, and all replicas become whole. */
     DAMAGE_HEALS,
     /** A reader passes a damaged record only after an operator has given up that very record. */
