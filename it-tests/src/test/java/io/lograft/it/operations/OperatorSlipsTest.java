@@ -103,7 +103,10 @@ class OperatorSlipsTest {
         Files.move(folder(TOPIC + "-0"), directoryWithout(1, TOPIC + "-0").resolve(TOPIC + "-0"));
         startRight();
 
-        refused(() -> brokers.configure(1, logDirs(1), "metadata.dir=" + root.resolve("new")), () -> {}, "metadata");
+        refused(
+                () -> brokers.configure(1, logDirs(1), "metadata.dir=" + root.resolve("new")),
+                () -> {},
+                "check log.dirs, metadata.dir");
     }
 
     @Test
@@ -133,7 +136,8 @@ class OperatorSlipsTest {
                 WAIT,
                 "a broker names the cause",
                 () -> brokers.ids().stream()
-                        .anyMatch(id -> !brokers.isAlive(id) && brokers.tail(id).contains("metadata.dir")));
+                        .anyMatch(id ->
+                                !brokers.isAlive(id) && brokers.tail(id).contains("check log.dirs, metadata.dir")));
         brokers.kill(brokers.ids());
         startRight();
 

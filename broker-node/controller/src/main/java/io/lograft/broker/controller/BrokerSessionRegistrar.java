@@ -52,7 +52,9 @@ final class BrokerSessionRegistrar {
                     ErrorCode.CLUSTER_ID_MISMATCH,
                     "broker " + request.getBrokerId() + " at " + AddressText.of(request.getHost(), request.getPort())
                             + " has directories of cluster " + request.getClusterId() + ", but the controller, "
-                            + runtime.describeSelf() + ", is of cluster " + clusterId);
+                            + runtime.describeSelf() + ", is of cluster " + clusterId
+                            + "; check log.dirs, metadata.dir and metadata.voters, and that their disks are mounted."
+                            + " Only if all voters have lost their metadata for good, run lograft metadata recover");
             return;
         }
         int version = Math.max(MetadataVersion.FIRST, request.getMetadataVersion());
