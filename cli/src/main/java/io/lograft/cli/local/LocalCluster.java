@@ -145,9 +145,9 @@ public final class LocalCluster {
                     Integer.parseInt(properties.getProperty(USED_KAFKA_PORT, kafkaPort))));
             return Optional.of(new LocalCluster(
                     layout(directory, brokerCount, port, Integer.parseInt(kafkaPort)),
-                    Optional.ofNullable(properties.getProperty(USED_LISTENERS))
-                            .map(used::only)
-                            .orElse(used)));
+                    properties.containsKey(USED_LISTENERS)
+                            ? used.only(properties.getProperty(USED_LISTENERS))
+                            : used.onlyConfigured()));
         } catch (NumberFormatException e) {
             throw new CliFailure("STORAGE_ERROR", file + " is damaged: " + e.getMessage());
         }

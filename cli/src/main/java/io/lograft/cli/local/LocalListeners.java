@@ -2,8 +2,11 @@ package io.lograft.cli.local;
 
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.local.LocalClusterLayout.OptionalListener;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +70,18 @@ record LocalListeners(LocalClusterLayout layout, Set<OptionalListener> enabled, 
                         .filter(listener -> named.contains(listener.scheme()))
                         .collect(Collectors.toSet()),
                 notes);
+    }
+
+    /** Returns those of the listeners that no broker's configuration file lacks. */
+    LocalListeners onlyConfigured() throws IOException {
+        Set<OptionalListener> everywhere = new HashSet<>(enabled);
+        for (int id : layout.brokerIds()) {
+            if (Files.exists(layout.configFile(id))) {
+                String config = Files.readString(layout.configFile(id));
+                everywhere.removeIf(listener -> !config.contains(listener.scheme() + "://"));
+            }
+        }
+        return new LocalListeners(layout, everywhere, notes);
     }
 
     /** Returns the listener's address at each broker, or none if the cluster lacks it. */

@@ -94,6 +94,17 @@ class LocalClusterTest {
     }
 
     @Test
+    void aClusterOfAnEarlierVersionHasOnlyTheListenersOfAllItsBrokers() throws Exception {
+        Files.writeString(directory.resolve("cluster.properties"), "brokers=2\nport=" + port + "\n");
+        assertThat(LocalCluster.open(directory, 0).kafkaBootstrap()).isPresent();
+
+        Path home = Files.createDirectories(directory.resolve("broker-1"));
+        Files.writeString(home.resolve("broker.properties"), "listeners=grpc://127.0.0.1:" + port + "\n");
+
+        assertThat(LocalCluster.open(directory, 0).kafkaBootstrap()).isEmpty();
+    }
+
+    @Test
     void aStartOnAnotherPortPrintsTheBootstrapVariable() throws Exception {
         assertThat(runStart())
                 .startsWith("2 of 2 brokers started, all ready after ")
