@@ -207,6 +207,13 @@ record RaftLogFile(
         return RaftLogAndStoreReader.OPEN_PREFIX + firstIndex;
     }
 
+    /** Returns {@link #reachedIndex} for a voter that has applied this entry. An unfinished write cannot have had it. */
+    long reachedIndexAfterApplying(long appliedIndex) {
+        return reachedIndex < appliedIndex && !entries.isEmpty()
+                ? Math.max(reachedIndex, entries.getLast().index())
+                : reachedIndex;
+    }
+
     boolean isOpen() {
         return RaftLogAndStoreReader.isOpen(path.toString());
     }

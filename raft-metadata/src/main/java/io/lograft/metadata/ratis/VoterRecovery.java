@@ -126,6 +126,9 @@ final class VoterRecovery {
     private void storeAgain(RaftLogFile file) throws IOException {
         if (file.condition() == RaftLogFile.Condition.TORN) {
             LOG.warn("{}: the write after index {} was not finished, and is truncated", file.path(), plan.lastIndex());
+            if (!file.entries().isEmpty() && file.entries().getLast().index() > plan.lastIndex()) {
+                keepCopy(file);
+            }
         }
         ByteBuffer whole = ByteBuffer.wrap(RaftLogFile.contentOf(file.entries()), 0, file.wholeBytes());
         try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
@@ -134,6 +137,17 @@ final class VoterRecovery {
             }
             channel.truncate(file.wholeBytes());
             channel.force(true);
+        }
+    }
+
+    /** A disk fault can look like an unfinished write, so the intact entries after its gap are kept if there is room. */
+    private void keepCopy(RaftLogFile file) {
+        String dropped = file.path() + " has intact entries after the gap, up to index "
+                + file.entries().getLast().index();
+        try {
+            LOG.warn("{}; a copy of it is {}", dropped, Files.copy(file.path(), placeAmongDamaged(file.path())));
+        } catch (IOException failed) {
+            LOG.warn("{}; it could not be copied: {}", dropped, failed.toString());
         }
     }
 
@@ -173,12 +187,16 @@ final class VoterRecovery {
         if (!Files.exists(path)) {
             return;
         }
+        Files.move(path, placeAmongDamaged(path), StandardCopyOption.ATOMIC_MOVE);
+        VoterFiles.force(path.getParent());
+    }
+
+    private Path placeAmongDamaged(Path path) throws IOException {
         if (!hasReplacedFiles) {
             hasReplacedFiles = true;
             VoterFiles.deleteTree(files.damaged());
             Files.createDirectories(files.damaged());
         }
-        Files.move(path, files.damaged().resolve(path.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-        VoterFiles.force(path.getParent());
+        return files.damaged().resolve(path.getFileName());
     }
 }

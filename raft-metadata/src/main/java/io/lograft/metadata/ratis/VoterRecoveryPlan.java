@@ -52,7 +52,7 @@ record VoterRecoveryPlan(
                 && survey.log().getLast().reachedIndex() == base.index() + entries.size();
         long firstIndex = keepsLogFiles ? intact.firstKey() : base.index() + 1;
         long reachedIndex = LongStream.concat(
-                        survey.log().stream().mapToLong(RaftLogFile::reachedIndex),
+                        survey.log().stream().mapToLong(file -> file.reachedIndexAfterApplying(base.index())),
                         survey.damagedCheckpoints().stream().mapToLong(CheckpointFolder::index))
                 .reduce(base.index(), Math::max);
         return new VoterRecoveryPlan(

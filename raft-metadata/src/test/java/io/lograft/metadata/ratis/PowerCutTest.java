@@ -134,17 +134,30 @@ final class PowerCutTest {
     }
 
     @Test
+    void aZeroedSectorWithAnEntryOfTheStoreIsALossOfTheLaterEntriesInIt() throws Exception {
+        Path file = smallEntriesWithAZeroedSector(150);
+        long firstInSector = RaftLogFile.read(file).reachedIndex() + 1;
+
+        assertThat(planWithStoreAt(firstInSector - 1, file).hasLostEntries()).isFalse();
+        assertThat(planWithStoreAt(firstInSector, file).hasLostEntries()).isTrue();
+    }
+
+    @Test
     void aZeroedSectorBeforeMoreEntriesThanOneFsyncCoversIsALoss() throws Exception {
+        assertThat(planWithStoreAt(6, smallEntriesWithAZeroedSector(300)).hasLostEntries())
+                .isTrue();
+    }
+
+    private Path smallEntriesWithAZeroedSector(int endIndex) throws Exception {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         content.write(RaftLogFile.contentOf(List.of()));
-        for (int index = 7; index < 300; index++) {
+        for (int index = 7; index < endIndex; index++) {
             content.write(UnfinishedWrite.stored(
                     LogEntryProto.newBuilder().setTerm(3).setIndex(index).build()));
         }
         Path file = Files.write(dir.resolve("log_inprogress_7"), content.toByteArray());
         overwrite(file, UnfinishedWrite.SECTOR_BYTES, UnfinishedWrite.SECTOR_BYTES, 0);
-
-        assertThat(planWithStoreAt(6, file).hasLostEntries()).isTrue();
+        return file;
     }
 
     private static VoterRecoveryPlan planWithStoreAt(long index, Path file) throws IOException {
