@@ -83,6 +83,7 @@ final class SetAsideLogKeeper {
 
     private int runningChecks;
     private boolean isTickDue;
+    private boolean isWoken;
 
     /** Before the broker's metadata has caught up, the topics of the logs would seem to be deleted. */
     private boolean isAdmitted;
@@ -230,17 +231,22 @@ final class SetAsideLogKeeper {
         isStopped = true;
     }
 
+    /** A tick looks at all logs, so the changes of many logs share one. */
     private void wake() {
+        isWoken = true;
         if (!isTickDue) {
             tick();
         }
     }
 
     private void tick() {
+        boolean expectsMore = isWoken;
+        isWoken = false;
         advanceAll(Long.MIN_VALUE);
         isTickDue = !isStopped
                 && logs.keySet().stream()
-                        .anyMatch(place -> place.log().folder().state().awaitsReview());
+                        .anyMatch(place ->
+                                expectsMore || place.log().folder().state().awaitsReview());
         if (isTickDue) {
             loop.schedule(TICK_MS, this::tick);
         }
