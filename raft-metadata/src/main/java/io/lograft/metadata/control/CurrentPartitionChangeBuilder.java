@@ -156,7 +156,10 @@ final class CurrentPartitionChangeBuilder implements PartitionChangeBuilder {
                 .filter(ReplicaReport::isDoubtful)
                 .toList();
         boolean isComplete = isr.isEmpty() && formerMembers().size() == doubtful.size();
-        return new LogElection(doubtful, isComplete, commitMode).decide(hasWaited);
+        boolean lacksWholeLog = reports.stream()
+                .flatMap(report -> report.missing().stream())
+                .anyMatch(log -> log.cause() == LostReplica.Cause.RESTART);
+        return new LogElection(doubtful, isComplete, lacksWholeLog, commitMode).decide(hasWaited);
     }
 
     @Override

@@ -32,8 +32,10 @@ import java.util.Optional;
  *
  * @param reports those of the live replicas that know of no loss. Of equal logs, the first wins
  * @param isComplete no other replica counts in elections
+ * @param lacksWholeLog a missing log has lost no unflushed records, so its return would make the election clean
  */
-public record LogElection(List<ReplicaReport> reports, boolean isComplete, FlushMode commitMode) {
+public record LogElection(
+        List<ReplicaReport> reports, boolean isComplete, boolean lacksWholeLog, FlushMode commitMode) {
     /** What the reports prove. */
     private enum Evidence {
         /** They suffice, even if any one of them is wrong. */
@@ -42,7 +44,7 @@ public record LogElection(List<ReplicaReport> reports, boolean isComplete, Flush
         SUFFICIENT,
         /** All of them may have lost unflushed records, which {@code flush.mode=os} allows. */
         UNFLUSHED,
-        /** There is none, or with QUORUM only that of a replica which may have lost unflushed records. */
+        /** There is none, or all may have lost unflushed records although QUORUM or a missing log promises better. */
         TOO_FEW
     }
 
@@ -76,7 +78,9 @@ public record LogElection(List<ReplicaReport> reports, boolean isComplete, Flush
 
     private Evidence evidence() {
         if (!suffice(reports)) {
-            return reports.isEmpty() || commitMode == FlushMode.QUORUM ? Evidence.TOO_FEW : Evidence.UNFLUSHED;
+            return reports.isEmpty() || commitMode == FlushMode.QUORUM || lacksWholeLog
+                    ? Evidence.TOO_FEW
+                    : Evidence.UNFLUSHED;
         }
         boolean hasSpare = reports.stream()
                 .allMatch(wrong -> suffice(

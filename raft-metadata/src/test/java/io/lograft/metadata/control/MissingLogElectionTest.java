@@ -92,6 +92,22 @@ class MissingLogElectionTest {
     }
 
     @Test
+    void noLogThatHasLostUnflushedRecordsLeadsByItselfWhileAWholeOneIsMissing() {
+        id = world.topic("clicks", 1, 3, Map.of("flush.mode", "os"));
+        world.fence(1, 2, 3);
+        startWithoutLog(1);
+        for (int broker : List.of(2, 3)) {
+            world.start(broker, new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, END - 5));
+        }
+        assertThat(partition().hasLeader()).isFalse();
+
+        startWithLog(1, END);
+
+        assertThat(partition().leader()).isEqualTo(1);
+        assertThat(partition().lastUncleanEpoch()).isNegative();
+    }
+
+    @Test
     void theAssignmentFollowsAMovedLog() {
         DirectoryId other = MetadataWorld.directory(20);
         MetadataCommand command = new MetadataCommand.UnfenceBroker(
