@@ -29,8 +29,8 @@ import java.util.Optional;
  * nothing yet, because its home may be offline             none
  * the log in its home                                      doubtful
  * no trace in a home that the broker has had all along     doubtful and empty, because it never had a record
- * the log elsewhere, where an operator has moved it        doubtful, in that directory
- * a leftover elsewhere, or the log in an outdated home     missing, with that log's end for an unclean election
+ * the log elsewhere, and its home confirms its end         doubtful, in that directory
+ * any other log elsewhere, or the log in an outdated home  missing, with that log's end for an unclean election
  * no log that opens                                        missing
  * </pre>
  *
@@ -166,13 +166,15 @@ final class ReplicaLogSearch {
     }
 
     /**
-     * Returns true if the log in this directory is as good as it would be in its home: it is new here, or it has all that
-     * the home has checkpointed. An old copy of a directory may have a folder that it had not listed yet.
+     * Returns true if the log in this directory is as good as it would be in its home: it has opened with the home's
+     * checkpoints, or has all that they name. Without a word from the home, it may be an old copy of the folder.
      */
     private boolean wasMovedTo(Directory directory) {
+        boolean hasArrived = directory.arrived().contains(id) && !isStale(directory);
         long end = directory.recovered().get(id).logEndOffset();
-        return (directory.arrived().contains(id) && !isStale(directory))
-                || homes.stream().anyMatch(home -> home.missingEnds().getOrDefault(id, Long.MAX_VALUE) <= end);
+        return homes.stream()
+                .flatMap(home -> Optional.ofNullable(home.missingEnds().get(id)).stream())
+                .anyMatch(checkpointed -> hasArrived || checkpointed <= end);
     }
 
     /**

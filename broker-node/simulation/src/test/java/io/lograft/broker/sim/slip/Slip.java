@@ -10,6 +10,8 @@ enum Slip {
     MISTYPED_HOME,
     /** A copy from before the last restart stands in for a directory. */
     OLD_COPY,
+    /** A directory is left out of {@code log.dirs}, and an old copy of one of its folders is put into another. */
+    OLD_FOLDER,
     /** A folder is moved to another log directory. */
     MOVED_FOLDER,
     /** All folders of a directory are moved to another one, and the emptied directory is left out. */
@@ -32,7 +34,7 @@ enum Slip {
      * replicas have acknowledged need that directory, so a run keeps the other replicas in sync until then.
      */
     boolean writesElsewhere() {
-        return this == MISTYPED_DIRECTORY || this == MISTYPED_HOME || this == OLD_COPY;
+        return this == MISTYPED_DIRECTORY || this == MISTYPED_HOME || this == OLD_COPY || this == OLD_FOLDER;
     }
 
     /** Returns true if the broker needs no operator to take it back. */

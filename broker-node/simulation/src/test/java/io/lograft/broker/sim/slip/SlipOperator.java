@@ -37,7 +37,7 @@ final class SlipOperator {
         this.spare = machine.storage().disks().getLast();
     }
 
-    /** Copies the directory of a partition's folder, for {@link Slip#OLD_COPY}. A restart must follow. */
+    /** Copies the directory of a partition's folder, for {@link Slip#OLD_COPY} and {@link Slip#OLD_FOLDER}. A restart must follow. */
     void copyDirectoryOf(String partition) {
         find(partition).ifPresent(folder -> spare.becomeCopyOf(folder.disk()));
     }
@@ -58,6 +58,10 @@ final class SlipOperator {
             case MISTYPED_DIRECTORY, OLD_COPY ->
                 configure(Stream.concat(others.stream(), Stream.of(spare)).toList());
             case MISTYPED_HOME -> configure(List.of(spare));
+            case OLD_FOLDER -> {
+                copyAndDelete(new Folder(spare, partition), beside);
+                configure(others);
+            }
             case MOVED_FOLDER -> moveAndBack(folder, beside);
             case MERGED_DIRECTORIES -> {
                 for (LogFolder each : LogFolder.list(folder.disk().files(), LogFolder.State.IN_USE::equals)) {

@@ -102,7 +102,7 @@ final class SlipRun {
         List<SlipOperator> operators = slipping.stream()
                 .map(machine -> new SlipOperator(cluster, machine))
                 .toList();
-        if (slip == Slip.OLD_COPY) {
+        if (slip == Slip.OLD_COPY || slip == Slip.OLD_FOLDER) {
             stop(slipping, Stop.CLEAN);
             operators.forEach(operator -> operator.copyDirectoryOf(name));
             start();
