@@ -17,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -50,8 +52,14 @@ public final class BrokerDirectoryLayout {
      * may be broken: its replicas are offline then.
      */
     public void prepare() throws ConfigException {
+        Map<Path, Path> byRealPath = new HashMap<>();
         for (Path directory : config.storage().directories()) {
             refuseKafkaDirectory(StorageConfig.DIRECTORIES_KEY, directory);
+            Path twin = byRealPath.put(real(directory), directory);
+            if (twin != null) {
+                throw new ConfigException(StorageConfig.DIRECTORIES_KEY + " has " + twin + " and " + directory
+                        + ", which are the same directory; remove one");
+            }
         }
         refuseKafkaDirectory(
                 MetadataQuorumConfig.DIRECTORY_KEY, config.metadata().directory());
