@@ -110,7 +110,7 @@ final class PartitionFindings {
     private Finding missingLog(List<Integer> awaited, String lastResort) {
         String brokers = "broker " + Amount.some(partition.missingLogs());
         return new Finding(
-                brokers + " has not found its log, which had all acknowledged records, or could not open it",
+                "the log at " + brokers + " had all acknowledged records, but is missing or does not open",
                 (awaited.isEmpty() ? "" : "start broker " + Amount.some(awaited) + "; or ")
                         + "stop " + brokers
                         + ", correct its log.dirs, mount its disk or move the folder back, and start it;"

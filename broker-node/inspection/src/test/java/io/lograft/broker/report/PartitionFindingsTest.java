@@ -154,7 +154,7 @@ class PartitionFindingsTest {
         assertThat(explained(waiting(offline(List.of(), List.of()), PartitionWaitReason.WAITING_FOR_MISSING_LOG, 1, 2))
                         .getFirst())
                 .containsSubsequence(
-                        "broker 1, 2 has not found its log",
+                        "the log at broker 1, 2 had all",
                         "(WAITING_FOR_MISSING_LOG) -> stop",
                         "log.dirs",
                         "only if",
