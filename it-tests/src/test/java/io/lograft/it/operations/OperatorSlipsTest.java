@@ -51,7 +51,7 @@ class OperatorSlipsTest {
         brokers.ids().forEach(id -> brokers.configure(id, logDirs(directoryWithout(id, TOPIC + "-0"))));
         brokers.restart(brokers.ids());
 
-        operator.sees("partition explain " + TOPIC + ":0", "(?s)has not found its log.*log\\.dirs.*only if");
+        operator.sees("partition explain " + TOPIC + ":0", "(?s)is missing or does not open.*log\\.dirs.*only if");
 
         brokers.stop(brokers.ids());
         startRight();
@@ -83,6 +83,10 @@ class OperatorSlipsTest {
                 () -> {},
                 "one is a copy of the other");
 
+        Path link =
+                Files.createSymbolicLink(root.resolve("link"), directories(1).getFirst());
+        refused(() -> brokers.configure(1, logDirs(directories(1).getFirst(), link)), () -> {}, "the same directory");
+
         Path folder = folder(TOPIC + "-0");
         accepted(() -> Files.move(folder, outside.resolve("away")), () -> Files.move(outside.resolve("away"), folder));
         accepted(() -> Commands.run(
@@ -107,6 +111,25 @@ class OperatorSlipsTest {
                 () -> brokers.configure(1, logDirs(1), "metadata.dir=" + root.resolve("new")),
                 () -> {},
                 "check log.dirs, metadata.dir");
+    }
+
+    @Test
+    @Tag("long")
+    void aNewerTopicSurvivesAStartWithAnOldCopyOfTheMetadata() throws IOException {
+        begin(one);
+        brokers.stop(brokers.ids());
+        Path old = root.resolve("old");
+        Commands.run(
+                "cp", "-a", ClusterProcesses.home(root, 1).resolve("metadata").toString(), old.toString());
+        startRight();
+        operator.runs("topic create newer -p 1");
+        operator.pipes("first\n", "produce newer");
+        accepted(() -> {});
+
+        accepted(() -> brokers.configure(1, logDirs(1), "metadata.dir=" + old));
+
+        assertThat(operator.runs("consume newer --from-beginning --until-end").lines())
+                .containsExactly("first");
     }
 
     @Test

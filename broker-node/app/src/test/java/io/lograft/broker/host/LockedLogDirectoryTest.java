@@ -37,6 +37,19 @@ class LockedLogDirectoryTest {
                 .hasMessageContaining("belongs to broker 3");
     }
 
+    /** Otherwise it would look like an old copy once the right metadata is back. */
+    @Test
+    void aStartWithOlderMetadataDoesNotLowerItsEpoch() throws IOException {
+        try (LockedLogDirectory storage =
+                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
+            storage.recordUnfenced("cluster", 15);
+            storage.record("cluster", 12);
+
+            assertThat(storage.directory().identity().orElseThrow().brokerEpoch())
+                    .isEqualTo(15);
+        }
+    }
+
     /** Who it belongs to, and how old it is, nobody knows: to take it for new would be to trust it. */
     @Test
     void partitionsWithoutAnIdentityAreNotTakenForANewDirectory() throws IOException {

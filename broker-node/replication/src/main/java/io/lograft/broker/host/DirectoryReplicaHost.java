@@ -29,6 +29,7 @@ import io.lograft.broker.replica.runtime.ReplicaLogAdapter;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -194,12 +195,13 @@ public final class DirectoryReplicaHost {
                         storage);
     }
 
-    /** Adds the unclaimed logs that restored metadata lists to those found at startup, and returns their names. */
-    CompletableFuture<List<TopicPartition>> reclaim(ClusterImage image, RecoveredLogs found, LogConfig config) {
+    /** Adds the unclaimed logs that the metadata lists again to those found at startup, and returns their names. */
+    CompletableFuture<List<TopicPartition>> reclaim(
+            ReplicaAssignment place, ClusterImage image, RecoveredLogs found, LogConfig config) {
         return FileIoTask.supply(storage, () -> {
             requireOpen();
-            List<InventoryEntry> logs =
-                    SetAsideLogKeeper.reclaim(directory, image, found.logs().keySet());
+            List<InventoryEntry> logs = SetAsideLogKeeper.reclaim(
+                    directory, place, image, found.logs().keySet());
             for (InventoryEntry log : logs) {
                 found.open(log, () -> directory.openReclaimed(log, config, clock.wallMs()));
                 log.id().map(found.logs()::get).ifPresent(opened -> recovered.put(opened.name(), opened));

@@ -24,6 +24,7 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -128,13 +129,19 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         all.thenRun(() -> recovered.complete(found));
     }
 
-    /** Adds the unclaimed logs that restored metadata lists to the outcome of {@link #recover}, before any replica runs. */
+    /** Adds the unclaimed logs that the metadata lists again to the outcome of {@link #recover}, before any replica runs. */
     public CompletableFuture<Void> reclaim(Map<DirectoryId, RecoveredLogs> found, LogConfig config) {
         return hosts.forEachUsable(host -> {
             CompletableFuture<Void> done = new CompletableFuture<>();
             RecoveredLogs logs = found.get(host.id());
             FileIoTask.then(
-                    host.replicas().reclaim(controller.image(), logs, config),
+                    host.replicas()
+                            .reclaim(
+                                    new ReplicaAssignment(
+                                            controller.registration().id(), host.id()),
+                                    controller.image(),
+                                    logs,
+                                    config),
                     loop,
                     names -> {
                         names.forEach(

@@ -97,10 +97,14 @@ public final class LockedLogDirectory implements AutoCloseable {
         return found;
     }
 
-    /** Records durably under which registration the directory is used from now on. */
+    /**
+     * Records durably under which registration the directory is used from now on. An epoch from an old copy of the metadata
+     * does not replace a higher one, or the right metadata would take the directory for outdated.
+     */
     public void record(String cluster, long brokerEpoch) throws IOException {
+        long recorded = directory.identity().map(LogDirectory.Identity::brokerEpoch).orElse(brokerEpoch);
         directory.recordIdentity(
-                new LogDirectory.Identity(cluster, directoryId.toString(), broker.value(), brokerEpoch));
+                new LogDirectory.Identity(cluster, directoryId.toString(), broker.value(), Math.max(recorded, brokerEpoch)));
     }
 
     /** Returns the disk's current operation timings. Never blocks on the disk. Any thread. */
@@ -116,7 +120,7 @@ public final class LockedLogDirectory implements AutoCloseable {
     public void recordUnfenced(String cluster, long brokerEpoch) throws IOException {
         boolean isRecorded = directory
                 .identity()
-                .filter(known -> known.brokerEpoch() == brokerEpoch)
+                .filter(known -> known.brokerEpoch() >= brokerEpoch)
                 .isPresent();
         if (!isRecorded) {
             record(cluster, brokerEpoch);

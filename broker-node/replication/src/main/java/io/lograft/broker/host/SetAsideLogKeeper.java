@@ -14,6 +14,7 @@ import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,14 +178,20 @@ final class SetAsideLogKeeper {
     // ---- the end of a log
 
     /**
-     * Takes back the unclaimed logs that restored metadata lists, the newest first, and returns their entries. A log stays
+     * Takes back the unclaimed logs that the metadata lists again, the newest first, and returns their entries. A log stays
      * where it is if the directory has another of its partition or name. Runs on the storage thread.
      */
-    static List<InventoryEntry> reclaim(LogDirectory directory, ClusterImage image, Set<PartitionId> inUse)
+    static List<InventoryEntry> reclaim(
+            LogDirectory directory, ReplicaAssignment place, ClusterImage image, Set<PartitionId> inUse)
             throws IOException {
+        Set<PartitionId> missing = directory.missingLogs().stream()
+                .flatMap(log -> log.id().stream())
+                .collect(Collectors.toSet());
         List<InventoryEntry> reclaimed = new ArrayList<>();
         for (SetAsideLogs.Log log : directory.setAsideLogs().known().stream()
-                .filter(log -> SetAsideLogPolicy.isClaimedAgain(log, image) && !inUse.contains(log.id()))
+                .filter(log -> !inUse.contains(log.id()))
+                .filter(log -> SetAsideLogPolicy.isClaimedAgain(log, image)
+                        || (SetAsideLogPolicy.isReliedOn(log, image, place) && !missing.contains(log.id())))
                 .sorted(Comparator.comparingLong(log -> -log.folder().number()))
                 .toList()) {
             TopicPartition name = new TopicPartition(
@@ -193,7 +201,7 @@ final class SetAsideLogKeeper {
                     && directory.find(name).isEmpty()) {
                 reclaimed.add(directory.setAsideLogs().takeBack(log.folder(), name));
                 LOG.info(
-                        "{}: the restored metadata lists the unclaimed log {}, so it is used again",
+                        "{}: the metadata lists the unclaimed log {}, so it is used again",
                         name,
                         log.folder().name());
             }

@@ -552,6 +552,34 @@ final class HostedReplicasTest {
     }
 
     @Test
+    void anUnclaimedLogComesBackWhenTheRightMetadataFollowsAnOldCopyOfIt() throws IOException {
+        unclaimThenStartWith(List.of(1));
+        broker.configure(OLD);
+
+        assertThat(folders()).containsExactly("orders-0");
+        assertRuns(OLD, 2);
+    }
+
+    @Test
+    void anUnclaimedLogStaysAsideIfItsReplicaHasOnlyBeenAssignedAgain() throws IOException {
+        unclaimThenStartWith(List.of(2));
+
+        assertThat(folders()).singleElement().asString().endsWith("-unclaimed");
+    }
+
+    private void unclaimThenStartWith(List<Integer> isr) throws IOException {
+        placeInMetadata(List.of(1, 2), isr);
+        ClusterImage right = broker.image;
+        deleteInMetadata();
+        broker.start();
+        admitWithoutReplicas();
+        broker.image = right;
+        broker.start();
+        broker.replicas.reclaim(broker.replicas.recovered().resultNow(), LogConfig.DEFAULTS);
+        broker.pass(0);
+    }
+
+    @Test
     void aLogThatCannotBeSetAsideAtOnceIsNotDeletedInstead() throws IOException {
         restartWithADoubtfulEnd();
         broker.first.isDenied = "orders-0"::equals;

@@ -3,6 +3,7 @@ package io.lograft.broker.host.repair;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -82,7 +83,7 @@ public final class SetAsideLogPolicy {
         boolean wasReplaced = precedesUncleanElection
                 && log.lastEpoch() >= 0
                 && partition.get().isReplica(self)
-                && image.hostedTopic(log.id().topic()).orElseThrow().growth().resumedMs() == 0;
+                && !wasRestored(log, image);
         return new Step.Become(wasReplaced ? LogFolder.State.KEPT : LogFolder.State.REMOVED);
     }
 
@@ -102,6 +103,24 @@ public final class SetAsideLogPolicy {
                 && image.hostedPartition(log.id())
                         .filter(partition -> MetadataBackupRestorer.awaitsResume(image, partition))
                         .isPresent();
+    }
+
+    /**
+     * Returns true if elections rely on a replica in the place of an unclaimed log, as after a start with an old copy of the
+     * metadata. A restored topic keeps its id, so only a log with records from after the restore is its own.
+     */
+    public static boolean isReliedOn(SetAsideLogs.Log log, ClusterImage image, ReplicaAssignment place) {
+        return log.folder().state() == LogFolder.State.UNCLAIMED
+                && image.hostedPartition(log.id())
+                        .filter(partition ->
+                                partition.replicas().contains(place) && partition.countsInElections(place.broker()))
+                        .filter(partition ->
+                                !wasRestored(log, image) || log.lastEpoch() >= partition.lastUncleanEpoch())
+                        .isPresent();
+    }
+
+    private static boolean wasRestored(SetAsideLogs.Log log, ClusterImage image) {
+        return image.hostedTopic(log.id().topic()).orElseThrow().growth().resumedMs() != 0;
     }
 
     private static boolean isPaused(ClusterImage image) {
