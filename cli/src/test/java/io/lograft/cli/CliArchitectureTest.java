@@ -224,6 +224,7 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli.migration.files",
                     "io.lograft.model",
+                    "io.lograft.broker.log.directory",
                     "io.lograft.broker.log.io",
                     "io.lograft.broker.log.journal",
                     "io.lograft.record",

@@ -102,9 +102,10 @@ public final class LockedLogDirectory implements AutoCloseable {
      * does not replace a higher one, or the right metadata would take the directory for outdated.
      */
     public void record(String cluster, long brokerEpoch) throws IOException {
-        long recorded = directory.identity().map(LogDirectory.Identity::brokerEpoch).orElse(brokerEpoch);
-        directory.recordIdentity(
-                new LogDirectory.Identity(cluster, directoryId.toString(), broker.value(), Math.max(recorded, brokerEpoch)));
+        long recorded =
+                directory.identity().map(LogDirectory.Identity::brokerEpoch).orElse(brokerEpoch);
+        directory.recordIdentity(new LogDirectory.Identity(
+                cluster, directoryId.toString(), broker.value(), Math.max(recorded, brokerEpoch)));
     }
 
     /** Returns the disk's current operation timings. Never blocks on the disk. Any thread. */

@@ -1,7 +1,5 @@
 package io.lograft.cli.migration.files;
 
-import io.lograft.broker.log.LogFolder;
-import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.InventoryStore;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
@@ -167,12 +165,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
                 starts.put(new TopicPartition(words[0], Integer.parseInt(words[1])), Long.parseLong(words[2]));
             }
         }
-        for (InventoryEntry log :
-                InventoryStore.entriesIn(NioFileStore.at(path.toString())).orElse(List.of())) {
-            if (log.state() == LogFolder.State.IN_USE && log.offsets().logStartOffset() >= 0) {
-                starts.put(log.folder().partition(), log.offsets().logStartOffset());
-            }
-        }
+        starts.putAll(InventoryStore.logStartsIn(NioFileStore.at(path.toString())));
         return starts;
     }
 

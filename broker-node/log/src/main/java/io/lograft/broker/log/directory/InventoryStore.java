@@ -1,12 +1,15 @@
 package io.lograft.broker.log.directory;
 
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +52,17 @@ public final class InventoryStore {
         return MetaPropertiesFile.isConverted(store)
                 ? Optional.of(new InventoryStore(store).read().entries())
                 : Optional.empty();
+    }
+
+    /** Reads the log starts that the inventory knows of the logs in use, like {@link #entriesIn}. */
+    public static Map<TopicPartition, Long> logStartsIn(FileStore store) throws IOException {
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        for (InventoryEntry log : entriesIn(store).orElse(List.of())) {
+            if (log.state() == LogFolder.State.IN_USE && log.offsets().logStartOffset() >= 0) {
+                starts.put(log.folder().partition(), log.offsets().logStartOffset());
+            }
+        }
+        return starts;
     }
 
     public Stored read() throws IOException {
