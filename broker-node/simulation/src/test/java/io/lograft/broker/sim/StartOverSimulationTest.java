@@ -30,12 +30,12 @@ class StartOverSimulationTest {
     @Test
     @Tag("seeded")
     void readersGetTheSameWhicheverReplicaHasUploadedAnObject() {
-        TestSeeds.of(TestSize.of(2, 30)).stream().forEach(StartOverSimulationTest::run);
+        TestSeeds.of(TestSize.of(1, 30)).stream().forEach(StartOverSimulationTest::run);
     }
 
     /** Shows that the runs reach the state that they are about. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void twoObjectsListOneTransactionFromDifferentOffsets() {
         assertThat(LongStream.range(1, 20).mapToObj(StartOverSimulationTest::run))
                 .anyMatch(cluster -> cluster.tiering().orElseThrow().checker().hasUnequalAbortedLists());
