@@ -46,6 +46,7 @@ abstract class RpcMatrix {
             Check | anybody
             ServerReflectionInfo | | list_services: ""
             Watch AllocateProducerId DescribeCluster ListTransactions DescribeHistory ListLags ListPolicyViolations
+            RenewCredentials
             Produce | write matrix | batches { topic_id: ID }
             AppendAtOffset | write matrix, alter matrix | topic_id: ID
             Fetch | read matrix | assign { topic_id: ID offset: -1 } credit_bytes: 100

@@ -138,6 +138,8 @@ final class RpcAccessRules {
         users(LogServiceGrpc.getSubscribeMethod())
                 .checks(ProduceFetchAclChecks::subscribe)
                 .readsRecords();
+        // It affects only the caller's own streams.
+        users(LogServiceGrpc.getRenewCredentialsMethod());
     }
 
     private static void metadata() {
