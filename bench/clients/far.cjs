@@ -6,7 +6,8 @@ const value = Buffer.alloc(16_000);
 const [brokers, topic] = process.argv.slice(2);
 
 /** @type {(title: string, since: number) => void} */
-const report = (title, since) => console.log(`${title}: ${((RECORDS * value.length) / 1e3 / (performance.now() - since)).toFixed(1)} MB/s`);
+const report = (title, since) =>
+  console.log(`${title}: ${((RECORDS * value.length) / 1e3 / (performance.now() - since)).toFixed(1)} MB/s`);
 
 async function main() {
   const cluster = await require("@lograft/client").connect({ brokers, discover: false });

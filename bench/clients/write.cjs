@@ -21,7 +21,8 @@ async function withLograft() {
   const cluster = await require("@lograft/client").connect(address);
   await measure(async () => {
     if (client === "publishAll") return cluster.publishAll(messages());
-    for (let i = 0; i < count; i += CHUNK) await Promise.all([...messages(i, i + CHUNK)].map((each) => cluster.publish(each)));
+    for (let i = 0; i < count; i += CHUNK)
+      await Promise.all([...messages(i, i + CHUNK)].map((each) => cluster.publish(each)));
   });
   await cluster.close();
 }
@@ -30,7 +31,11 @@ async function withLograft() {
 async function withKafkaJs() {
   const { Kafka, Partitioners, logLevel } = require("kafkajs");
   const kafka = new Kafka({ brokers: [address], logLevel: logLevel.ERROR });
-  const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1, createPartitioner: Partitioners.DefaultPartitioner });
+  const producer = kafka.producer({
+    idempotent: true,
+    maxInFlightRequests: 1,
+    createPartitioner: Partitioners.DefaultPartitioner,
+  });
   await producer.connect();
   await measure(async () => {
     for (let i = 0; i < count; i += CHUNK) await producer.send({ topic, messages: [...messages(i, i + CHUNK)] });

@@ -7,7 +7,9 @@ const { execFileSync, execSync } = require("node:child_process");
 const { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } = require("node:fs");
 const { join, resolve } = require("node:path");
 
-const PROTOS = ["common", "log_service", "admin", "metadata", "group", "queue"].map((name) => `lograft/v1/${name}.proto`);
+const PROTOS = ["common", "log_service", "admin", "metadata", "group", "queue"].map(
+  (name) => `lograft/v1/${name}.proto`,
+);
 
 const out = resolve(process.argv[2] ?? __dirname);
 process.chdir(__dirname);
@@ -19,10 +21,21 @@ const run = (script, ...args) => execFileSync(process.execPath, [join("node_modu
 
 if (modifiedAt("node_modules/.package-lock.json") <= modifiedAt("package-lock.json")) {
   // The options of an outer `npm install` are inherited, and must not apply here.
-  execSync("npm ci --prefix=. --global=false --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error", { stdio: ["ignore", "ignore", 2] });
+  execSync("npm ci --prefix=. --global=false --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error", {
+    stdio: ["ignore", "ignore", 2],
+  });
 }
 
-const options = ["--longs=Number", "--enums=String", "--defaults", "--grpcLib=@grpc/grpc-js", "-I", protoRoot, "-O", "src/generated"];
+const options = [
+  "--longs=Number",
+  "--enums=String",
+  "--defaults",
+  "--grpcLib=@grpc/grpc-js",
+  "-I",
+  protoRoot,
+  "-O",
+  "src/generated",
+];
 run("@grpc/proto-loader/build/bin/proto-loader-gen-types.js", ...options, ...PROTOS.slice(1));
 const [, version] = readFileSync("../../pom.xml", "utf8").match(/^ {2}<version>(.*)<\/version>/m);
 writeFileSync("src/generated/version.ts", `export const version = "${version}";\n`);

@@ -56,7 +56,9 @@ export class Admin {
     return this.#retried(async (link) => {
       // An application that finds its topic needs no right to create it.
       if (ifAbsent && !(await findTopics(link, [name]))[0].failure) return false;
-      const [{ failure, warning }] = (await link.call(services().admin.CreateTopics, { topics: [topic] }, CALL_TIMEOUT_MS)).results;
+      const [{ failure, warning }] = (
+        await link.call(services().admin.CreateTopics, { topics: [topic] }, CALL_TIMEOUT_MS)
+      ).results;
       if (warning) this.#connection.warn(warning);
       if (!failure) return true;
       if (ofFailure(failure).code !== "TOPIC_ALREADY_EXISTS") throw ofFailure(failure);
@@ -67,7 +69,9 @@ export class Admin {
 
   /** Fails with UNKNOWN_TOPIC if there is none. */
   async describeTopic(name: string): Promise<TopicDescription> {
-    const [topic] = await this.#retried(async (link) => allGood(await findTopics(link, [name], { includeLogState: true })));
+    const [topic] = await this.#retried(async (link) =>
+      allGood(await findTopics(link, [name], { includeLogState: true })),
+    );
     const partitions = topic.partitions.map(({ partition, leader, replicas, isr, logState }) => ({
       partition,
       leader: leader < 0 ? null : leader,
@@ -101,19 +105,25 @@ export class Admin {
   async alterTopic(name: string, configs: Readonly<Record<string, Settings[string] | null>>): Promise<void> {
     const remove = Object.keys(configs).filter((key) => configs[key] === null);
     const set = asText(Object.fromEntries(Object.entries(configs).filter(([, value]) => value !== null)) as Settings);
-    await this.#retried(async (link) => this.#check(await link.call(services().admin.AlterTopic, { topic: name, set, remove }, CALL_TIMEOUT_MS)));
+    await this.#retried(async (link) =>
+      this.#check(await link.call(services().admin.AlterTopic, { topic: name, set, remove }, CALL_TIMEOUT_MS)),
+    );
   }
 
   /** Raises the number of a topic's partitions to `total`. Records with a key may go to other partitions afterwards. */
   async addPartitions(name: string, total: number): Promise<void> {
     if (total !== (total | 0)) throw new TypeError("the number of partitions is a whole number");
     const request = { topic: name, partitionCount: total };
-    await this.#retried(async (link) => this.#check(await link.call(services().admin.AddPartitions, request, CALL_TIMEOUT_MS)));
+    await this.#retried(async (link) =>
+      this.#check(await link.call(services().admin.AddPartitions, request, CALL_TIMEOUT_MS)),
+    );
   }
 
   /** The names of the groups, sorted, without the queues. */
   listGroups(): Promise<string[]> {
-    return this.#retried(async (link) => (await listGroups(link)).filter(({ kind }) => kind !== "share").map(({ groupId }) => groupId));
+    return this.#retried(async (link) =>
+      (await listGroups(link)).filter(({ kind }) => kind !== "share").map(({ groupId }) => groupId),
+    );
   }
 
   /** Deletes a group without members, and its offsets. */
@@ -126,7 +136,11 @@ export class Admin {
 
   /** Sets the offsets at which a group without members continues. A missing group is created. */
   async setGroupOffsets(name: string, positions: readonly Position[]): Promise<void> {
-    if (!positions.every(({ partition, offset }) => partition === (partition | 0) && Number.isSafeInteger(offset) && offset >= 0)) {
+    if (
+      !positions.every(
+        ({ partition, offset }) => partition === (partition | 0) && Number.isSafeInteger(offset) && offset >= 0,
+      )
+    ) {
       throw new TypeError("partitions and offsets are whole numbers from 0");
     }
     await this.#retried(async (link) => {
@@ -153,12 +167,16 @@ export class Admin {
     const names = [topics].flat();
     if (names.length === 0) throw new TypeError("a queue needs at least one topic");
     const defaultSettings = { ...QUEUE_DEFAULTS, [DEAD_LETTER_TOPIC]: `dlq.${name.replace(/[^a-zA-Z0-9._-]/gu, "_")}` };
-    const isNew = await this.#retried((link) => createQueue(link, name, { topics: names, settings: asText(settings), defaultSettings }));
+    const isNew = await this.#retried((link) =>
+      createQueue(link, name, { topics: names, settings: asText(settings), defaultSettings }),
+    );
     await this.#retried(async (link) => {
       // This fixes the first offsets. A queue without topics is one whose creation broke off.
       const { topics: started, metadataIndex } = await findQueue(link, name);
       if (!isNew && started.length > 0) return;
-      allGood(await command(link, { queue: name, kind: "KIND_START", metadataIndex }, allGood(await findTopics(link, names))));
+      allGood(
+        await command(link, { queue: name, kind: "KIND_START", metadataIndex }, allGood(await findTopics(link, names))),
+      );
     });
     return isNew;
   }
@@ -167,14 +185,28 @@ export class Admin {
   describeQueue(name: string): Promise<QueueDescription> {
     return this.#retried(async (link) => {
       const { topics, settings, members, metadataIndex } = await findQueue(link, name);
-      const reports = await command(link, { queue: name, kind: "KIND_DESCRIBE", metadataIndex }, await findTopics(link, topics));
+      const reports = await command(
+        link,
+        { queue: name, kind: "KIND_DESCRIBE", metadataIndex },
+        await findTopics(link, topics),
+      );
       return {
         name,
         topics,
         settings,
         workers: members.map(({ id, clientId, host }) => ({ id, clientId, host, partitions: [] })),
         partitions: reports.map(({ topic, partition, ready, leased, waiting, delayed, behind, dead, failure }) => {
-          return { topic, partition, ready, leased, waiting, delayed, behind, dead, failure: failure && ofFailure(failure).message };
+          return {
+            topic,
+            partition,
+            ready,
+            leased,
+            waiting,
+            delayed,
+            behind,
+            dead,
+            failure: failure && ofFailure(failure).message,
+          };
         }),
       };
     });
@@ -182,12 +214,16 @@ export class Admin {
 
   /** The names of the queues, sorted. */
   listQueues(): Promise<string[]> {
-    return this.#retried(async (link) => (await listGroups(link)).filter(({ kind }) => kind === "share").map(({ groupId }) => groupId));
+    return this.#retried(async (link) =>
+      (await listGroups(link)).filter(({ kind }) => kind === "share").map(({ groupId }) => groupId),
+    );
   }
 
   /** Deletes a queue without workers. Its topics and its dead-letter topic stay. */
   async deleteQueue(name: string): Promise<void> {
-    await this.#retried(async (link) => (await coordinator(link, name))(services().queues.DeleteQueue, { queue: name }));
+    await this.#retried(async (link) =>
+      (await coordinator(link, name))(services().queues.DeleteQueue, { queue: name }),
+    );
   }
 
   #check({ result }: { result: TopicResult__Output | null }): void {
@@ -261,12 +297,17 @@ async function listGroups(link: Link) {
   const { brokers } = await link.call(metadataService.DescribeCluster, {}, CALL_TIMEOUT_MS);
   const live = brokers.filter(({ fenced, controllerOnly }) => !fenced && !controllerOnly);
   const [offsetsTopic] = await findTopics(link, [OFFSETS_TOPIC]);
-  const answers = await Promise.all(live.map(({ endpoint }) => relayedTo(link, endpoint?.brokerId)(services().groups.ListGroups, {})));
+  const answers = await Promise.all(
+    live.map(({ endpoint }) => relayedTo(link, endpoint?.brokerId)(services().groups.ListGroups, {})),
+  );
   const groups = new Map(answers.flatMap((answer) => answer.groups).map((group) => [group.groupId, group]));
   const covered = new Set(answers.flatMap(({ leaderEpochs }) => Object.keys(leaderEpochs)));
   // Brokers before 0.6.0 list groups, but name no partitions.
   if (covered.size < offsetsTopic.partitions.length && (covered.size > 0 || groups.size === 0)) {
-    throw new LograftError("COORDINATOR_NOT_AVAILABLE", "some groups have no coordinator, so the list would be incomplete");
+    throw new LograftError(
+      "COORDINATOR_NOT_AVAILABLE",
+      "some groups have no coordinator, so the list would be incomplete",
+    );
   }
   return [...groups.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
 }
@@ -280,9 +321,15 @@ function allGood<Item extends { failure: Parameters<typeof ofFailure>[0] | null 
   return items;
 }
 
-export async function findTopics(link: Link, names: string[], options: { includeLogState?: boolean } = {}): Promise<TopicDescription__Output[]> {
+export async function findTopics(
+  link: Link,
+  names: string[],
+  options: { includeLogState?: boolean } = {},
+): Promise<TopicDescription__Output[]> {
   // Without a name, the broker would describe all topics.
-  return names.length === 0 ? [] : (await link.call(metadataService.DescribeTopics, { names, ...options }, CALL_TIMEOUT_MS)).topics;
+  return names.length === 0
+    ? []
+    : (await link.call(metadataService.DescribeTopics, { names, ...options }, CALL_TIMEOUT_MS)).topics;
 }
 
 async function describeGroup(link: Link, name: string): Promise<GroupDescription> {
@@ -311,7 +358,12 @@ async function describeGroup(link: Link, name: string): Promise<GroupDescription
     })),
     offsets: committed.map(({ topic, partition, offset }) => {
       const at = ends.get(`${topic} ${partition}`);
-      return { topic, partition, committed: offset, lag: at?.logState ? countBetween(offset, at.logState.highWatermark, at.offsetGaps) : null };
+      return {
+        topic,
+        partition,
+        committed: offset,
+        lag: at?.logState ? countBetween(offset, at.logState.highWatermark, at.offsetGaps) : null,
+      };
     }),
   };
 }
@@ -322,7 +374,10 @@ async function createQueue(link: Link, queue: string, request: CreateQueueReques
   if (checked.existed) return false;
   allGood(await findTopics(link, request.topics ?? []));
   if (request.settings?.[DEAD_LETTER_TOPIC] !== "" && !checked.preparesDeadLetterTopic) {
-    throw new LograftError("UNSUPPORTED_VERSION", "brokers of 0.3.0 do not create the dead-letter topic; use `lograft queue create`");
+    throw new LograftError(
+      "UNSUPPORTED_VERSION",
+      "brokers of 0.3.0 do not create the dead-letter topic; use `lograft queue create`",
+    );
   }
   return !(await call(services().queues.CreateQueue, { ...request, queue })).existed;
 }
@@ -332,7 +387,9 @@ async function findQueue(link: Link, queue: string) {
 }
 
 async function command(link: Link, request: CommandQueueRequest, topics: TopicDescription__Output[]) {
-  const places = topics.flatMap(({ name, topicId, partitions }) => partitions.map(({ partition }) => ({ topic: name, topicId, partition })));
+  const places = topics.flatMap(({ name, topicId, partitions }) =>
+    partitions.map(({ partition }) => ({ topic: name, topicId, partition })),
+  );
   const all = [];
   for (let start = 0; start < places.length; start += COMMAND_PARTITIONS_MAX) {
     const partitions = places.slice(start, start + COMMAND_PARTITIONS_MAX);

@@ -15,7 +15,9 @@ export class Assignment {
   readonly seeks = new Map<string, Seek>();
 
   list(): TopicPartition[] {
-    return [...this.#partitions.values()].map(bare).sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
+    return [...this.#partitions.values()]
+      .map(bare)
+      .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
   }
 
   /** Returns those that are new. */
@@ -33,7 +35,10 @@ export class Assignment {
   /** Returns the partitions, or throws if one of them is not assigned. */
   require(partitions: readonly TopicPartition[]): TopicPartition[] {
     const missing = partitions.find((each) => !this.#partitions.has(nameOf(each)));
-    if (missing) throw new Error(`${nameOf(missing)} is not assigned to this subscription; see assignment() and the option onAssign`);
+    if (missing)
+      throw new Error(
+        `${nameOf(missing)} is not assigned to this subscription; see assignment() and the option onAssign`,
+      );
     return partitions.map(bare);
   }
 }

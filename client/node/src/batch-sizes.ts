@@ -29,7 +29,8 @@ export class TransactionBuilder {
     if (results.length > TRANSACTION_RECORDS_MAX) {
       throw tooLarge("INVALID_REQUEST", input, `${results.length} results`, `${TRANSACTION_RECORDS_MAX} records`);
     }
-    if (size > REQUEST_BYTES_MAX) throw tooLarge("RECORD_TOO_LARGE", input, `results of ${size} bytes`, `${REQUEST_BYTES_MAX} bytes`);
+    if (size > REQUEST_BYTES_MAX)
+      throw tooLarge("RECORD_TOO_LARGE", input, `results of ${size} bytes`, `${REQUEST_BYTES_MAX} bytes`);
     const fits =
       this.#records.length + results.length <= TRANSACTION_RECORDS_MAX &&
       this.#size + size <= TRANSACTION_BYTES &&
@@ -52,5 +53,8 @@ export class TransactionBuilder {
 
 function tooLarge(code: string, input: Position, actual: string, limit: string): LograftError {
   const record = `${nameOf(input)}@${input.offset}`;
-  return new LograftError(code, `transform's function gave ${actual} for the one record ${record}, but a transaction takes at most ${limit}`);
+  return new LograftError(
+    code,
+    `transform's function gave ${actual} for the one record ${record}, but a transaction takes at most ${limit}`,
+  );
 }

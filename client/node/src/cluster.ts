@@ -64,7 +64,8 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   if (!/^[ -~]*$/.test(clientId)) {
     throw new LograftError("INVALID_CONFIG", `the client id '${clientId}' is not printable ASCII`);
   }
-  if (!(publishBufferBytes > 0)) throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
+  if (!(publishBufferBytes > 0))
+    throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
   const currentSecurity = () => (typeof security === "string" ? readDirectory(security) : security);
   const sessionMs = checkedMs("sessionTimeoutMs", sessionTimeoutMs, 1_000, 3_600_000);
   const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy, sessionMs, tracing);
@@ -127,7 +128,9 @@ export class Cluster {
   /** Returns a producer whose records are written once for each sequence, even across processes. Use a name in one process at a time. */
   namedProducer(name: string): NamedProducer {
     if (this.#isPublishingClosed) throw new Error("the cluster is closed");
-    const producer: NamedProducer = new NamedProducer(this.#connection, name, this.#limits, () => this.#producers.delete(producer));
+    const producer: NamedProducer = new NamedProducer(this.#connection, name, this.#limits, () =>
+      this.#producers.delete(producer),
+    );
     this.#producers.add(producer);
     return producer;
   }
@@ -135,7 +138,8 @@ export class Cluster {
   /** The last sequence of a named producer in each partition of a topic, or 0 where none is remembered. */
   async lastSequences(name: string, topic: string): Promise<number[]> {
     const request = { producerName: name, topic };
-    return (await retried(this.#connection, (link) => link.call(logService.LastSequences, request, PROBE_TIMEOUT_MS))).sequences;
+    return (await retried(this.#connection, (link) => link.call(logService.LastSequences, request, PROBE_TIMEOUT_MS)))
+      .sequences;
   }
 
   /** Returns the records of topics, to iterate over. Reading begins with the loop. */
@@ -162,7 +166,11 @@ export class Cluster {
    * @param options.group a group that only this id uses, in which its transactions are counted. The call is then also
    *   retried if its outcome is unknown, as when the broker dies, and is still written once.
    */
-  transact(transactionalId: string, messages: Iterable<Message>, options: { group?: string } = {}): Promise<Published[]> {
+  transact(
+    transactionalId: string,
+    messages: Iterable<Message>,
+    options: { group?: string } = {},
+  ): Promise<Published[]> {
     return this.#transactions.write(transactionalId, messages, options.group);
   }
 
@@ -186,9 +194,14 @@ export class Cluster {
     const closed = this.#closeAfter([...handlers, ...loops], deadline);
     if (isInHandler()) return this.#flush();
     if (timeoutMs !== undefined) return closed;
-    const [haveLoopsEnded] = await Promise.all([within(LOOP_WAIT_MS, Promise.allSettled(loops)), Promise.allSettled(handlers)]);
+    const [haveLoopsEnded] = await Promise.all([
+      within(LOOP_WAIT_MS, Promise.allSettled(loops)),
+      Promise.allSettled(handlers),
+    ]);
     if (haveLoopsEnded) return closed;
-    this.#connection.warn(`close() has waited ${LOOP_WAIT_MS} ms for a subscription's current record; inside its loop, call stop() instead`);
+    this.#connection.warn(
+      `close() has waited ${LOOP_WAIT_MS} ms for a subscription's current record; inside its loop, call stop() instead`,
+    );
     await Promise.all([this.#closeSubscriptions(), this.#flush()]);
   }
 
@@ -200,7 +213,10 @@ export class Cluster {
     this.#isPublishingClosed = true;
     const timeoutMs = deadline - performance.now();
     // Each record reports its own failure.
-    await Promise.allSettled([this.#publisher.close(timeoutMs), ...[...this.#producers].map((producer) => producer.end(timeoutMs))]);
+    await Promise.allSettled([
+      this.#publisher.close(timeoutMs),
+      ...[...this.#producers].map((producer) => producer.end(timeoutMs)),
+    ]);
   }
 
   /** A subscription that is read by poll has no loop whose end would close it. */

@@ -16,7 +16,12 @@ import { DEFAULT_TIMEOUTS } from "./timeouts";
 /** Reads files such as "log_service". */
 export function loadProtos(...names: string[]): PackageDefinition {
   const files = names.map((name) => `lograft/v1/${name}.proto`);
-  return loadSync(files, { includeDirs: [join(__dirname, "..", "proto")], longs: Number, enums: String, defaults: true });
+  return loadSync(files, {
+    includeDirs: [join(__dirname, "..", "proto")],
+    longs: Number,
+    enums: String,
+    defaults: true,
+  });
 }
 
 const protos = loadProtos("log_service", "metadata");
@@ -37,7 +42,10 @@ const OPTIONS = {
 const CONNECT_TIMEOUT_MS = 20_000;
 export const PROBE_TIMEOUT_MS = 10_000;
 
-export type Method<Request, Response> = Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
+export type Method<Request, Response> = Pick<
+  MethodDefinition<Request, Response>,
+  "path" | "requestSerialize" | "responseDeserialize"
+>;
 
 /** A connection to one broker. Closing it cancels its calls. */
 export class Link {
@@ -59,7 +67,11 @@ export class Link {
     this.#metadata.set("lograft-client-id", clientId);
     if (clusterId) this.#metadata.set("lograft-target-cluster", clusterId);
     const [transport, tlsOptions] = security ? tlsOf(security, address) : [credentials.createInsecure(), {}];
-    this.#client = new Client(address, transport, { ...OPTIONS, ...tlsOptions, "grpc.enable_http_proxy": Number(useProxy) });
+    this.#client = new Client(address, transport, {
+      ...OPTIONS,
+      ...tlsOptions,
+      "grpc.enable_http_proxy": Number(useProxy),
+    });
   }
 
   /** Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL. */
@@ -72,11 +84,19 @@ export class Link {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve, reject) => {
-      const call = this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, this.#metadata, options, (error, response) => {
-        this.#calls.delete(call);
-        if (error) reject(ofCall(error, this.address));
-        else resolve(response as Response);
-      });
+      const call = this.#client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        this.#metadata,
+        options,
+        (error, response) => {
+          this.#calls.delete(call);
+          if (error) reject(ofCall(error, this.address));
+          else resolve(response as Response);
+        },
+      );
       this.#calls.add(call);
     });
   }
@@ -88,7 +108,10 @@ export class Link {
   /** A stream that the broker ends if this process freezes or its machine is lost, but not if the main thread is busy. */
   streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
     const { address, security, clientId, useProxy, clusterId, sessionTimeoutMs } = this;
-    const call = new RelayedCall({ address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path }, method);
+    const call = new RelayedCall(
+      { address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path },
+      method,
+    );
     this.#calls.add(call);
     return new QueuedStream(call, address);
   }
@@ -98,10 +121,19 @@ export class Link {
     this.#metadata.set("lograft-heartbeats", String(this.sessionTimeoutMs));
   }
 
-  duplex<Request, Response>(method: Method<Request, Response>, timeoutMs = Infinity): ClientDuplexStream<Request, Response> {
+  duplex<Request, Response>(
+    method: Method<Request, Response>,
+    timeoutMs = Infinity,
+  ): ClientDuplexStream<Request, Response> {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + timeoutMs };
-    const call = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#metadata, options);
+    const call = this.#client.makeBidiStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      this.#metadata,
+      options,
+    );
     this.#calls.add(call);
     // gRPC would wait for minutes at a machine that drops packets.
     this.#client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (late) => late && call.cancel());

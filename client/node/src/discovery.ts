@@ -61,12 +61,19 @@ export async function learnBrokers(connection: Connection): Promise<void> {
   // There is nothing to learn, and the address that a container advertises may take the whole timeout.
   if (cluster.brokers.length === 1) return connection.prefer([asked]);
   const listed = connection.listed.map(comparable);
-  const isOutside = cluster.brokers.some((each) => each.externalEndpoint && listed.includes(comparable(addressOf(each.externalEndpoint))));
+  const isOutside = cluster.brokers.some(
+    (each) => each.externalEndpoint && listed.includes(comparable(addressOf(each.externalEndpoint))),
+  );
   const addresses = cluster.brokers
     .filter(({ fenced, draining, controllerOnly }) => !(fenced || draining || controllerOnly))
     .map(({ endpoint, externalEndpoint }) => addressOf((isOutside && externalEndpoint) || (endpoint as Endpoint)));
-  const chosen = Array.from({ length: Math.min(addresses.length, LEARNED_MAX) }, () => addresses.splice(randomInt(addresses.length), 1)[0]);
-  const found = await Promise.all(chosen.map((address) => (address === asked ? cluster : describe(connection, address))));
+  const chosen = Array.from(
+    { length: Math.min(addresses.length, LEARNED_MAX) },
+    () => addresses.splice(randomInt(addresses.length), 1)[0],
+  );
+  const found = await Promise.all(
+    chosen.map((address) => (address === asked ? cluster : describe(connection, address))),
+  );
   const learned = chosen.filter((_, i) => found[i]?.clusterId === cluster.clusterId);
   connection.prefer(learned.length > 0 ? learned : [asked]);
 }

@@ -12,7 +12,10 @@ export function readErrorInfo(status: Buffer): { code: string; metadata: Record<
     .flatMap((detail) => fields(detail, 2)) // Any.value
     .find((each) => text(each, 2) === "lograft.io"); // ErrorInfo has reason = 1, domain = 2 and metadata = 3.
   if (!info) return undefined;
-  return { code: text(info, 1), metadata: Object.fromEntries(fields(info, 3).map((entry) => [text(entry, 1), text(entry, 2)])) };
+  return {
+    code: text(info, 1),
+    metadata: Object.fromEntries(fields(info, 3).map((entry) => [text(entry, 1), text(entry, 2)])),
+  };
 }
 
 /** Returns the limit that a broker up to 0.5.0 names only in its message, or an empty string. */

@@ -63,7 +63,12 @@ export class LograftError extends Error {
 
 /** True if a stream that ended with this error has written nothing: at these limits a broker does not admit it. */
 export function refusesStream(error: unknown): boolean {
-  return error instanceof LograftError && error.code === "BUSY" && ADMISSION_LIMITS.has(error.limit) && !error.details.may_be_written;
+  return (
+    error instanceof LograftError &&
+    error.code === "BUSY" &&
+    ADMISSION_LIMITS.has(error.limit) &&
+    !error.details.may_be_written
+  );
 }
 
 /** True if the broker has retried a record in vain, because its leader takes no new producer. */

@@ -30,7 +30,8 @@ export class LoopScope {
    */
   attach<Item>(items: AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
     const next = items.next.bind(items);
-    const marking = (result: IteratorResult<Item, void>) => (result.done ? result : new MarkingResult(result.value, this));
+    const marking = (result: IteratorResult<Item, void>) =>
+      result.done ? result : new MarkingResult(result.value, this);
     items.next = () => {
       if (this.#mark) this.#mark.isOver = true;
       return next().then(marking);

@@ -2,7 +2,15 @@
 
 export { Admin, type Settings, type TopicOptions } from "./admin";
 export { Cluster, type ConnectOptions, connect } from "./cluster";
-export type { GroupDescription, GroupOffset, Member, PartitionDescription, QueueDescription, QueuePartition, TopicDescription } from "./descriptions";
+export type {
+  GroupDescription,
+  GroupOffset,
+  Member,
+  PartitionDescription,
+  QueueDescription,
+  QueuePartition,
+  TopicDescription,
+} from "./descriptions";
 export { LograftError } from "./errors";
 export { NamedProducer, type SequencedMessage } from "./named-producer";
 export type { Data, LogRecord, Message, Position, Published, TopicPartition } from "./records";

@@ -45,7 +45,12 @@ export class NamedProducer {
   #isClosed = false;
 
   /** @internal */
-  constructor(connection: Connection, name: string, limits: { timeoutMs: number; bufferBytes: number }, onEnd: () => void) {
+  constructor(
+    connection: Connection,
+    name: string,
+    limits: { timeoutMs: number; bufferBytes: number },
+    onEnd: () => void,
+  ) {
     if (typeof name !== "string" || name.length < 1 || name.length > NAME_LENGTH_MAX) {
       throw new TypeError(`a producer's name has 1 to ${NAME_LENGTH_MAX} characters`);
     }
@@ -65,7 +70,14 @@ export class NamedProducer {
       const outcome = new Promise<SequencedPublished | undefined>((written, failed) => {
         const record = toWire(message);
         send = tracerOf(this.#connection)?.startSend(record);
-        const queued = { sequence: message.sequence, record, size: sizeToPublish(record), at: performance.now(), resolve: written, reject: failed };
+        const queued = {
+          sequence: message.sequence,
+          record,
+          size: sizeToPublish(record),
+          at: performance.now(),
+          resolve: written,
+          reject: failed,
+        };
         if (this.#outbox.add(queued)) {
           this.#sending ??= this.#sendAll();
           this.#wake();
@@ -78,7 +90,10 @@ export class NamedProducer {
         this.#unreported ??= error;
         reject(error);
       };
-      this.#lastOutcome = Promise.all([this.#lastOutcome, outcome.then((published) => published && resolve(published), fail)]).then(() => {});
+      this.#lastOutcome = Promise.all([
+        this.#lastOutcome,
+        outcome.then((published) => published && resolve(published), fail),
+      ]).then(() => {});
     });
     return send ? endedBy([send], result, (place) => [place]) : result;
   }
@@ -127,7 +142,10 @@ export class NamedProducer {
   async #sendAll(): Promise<void> {
     const warnOfExit = () => {
       const { count } = this.#outbox;
-      if (count > 0) this.#connection.warn(`the process exits, and ${count} records of producer '${this.#name}' are not acknowledged`);
+      if (count > 0)
+        this.#connection.warn(
+          `the process exits, and ${count} records of producer '${this.#name}' are not acknowledged`,
+        );
     };
     let cause = "";
     const deadlines = setInterval(() => {
@@ -181,7 +199,8 @@ export class NamedProducer {
         heardAt = performance.now();
       }
       if (stream.hasEnded) throw new LograftError("UNAVAILABLE", `${link.address} ended the stream`);
-      if (performance.now() - heardAt >= SILENT_MS) throw new LograftError("REQUEST_TIMED_OUT", `${link.address} answered nothing for ${SILENT_MS} ms`);
+      if (performance.now() - heardAt >= SILENT_MS)
+        throw new LograftError("REQUEST_TIMED_OUT", `${link.address} answered nothing for ${SILENT_MS} ms`);
     }
   }
 

@@ -70,7 +70,13 @@ export class Outbox {
     // The records of a batch share a deadline, so they must be of about one age.
     const oldest = at - Math.min(1000, this.timeoutMs / 10);
     let batch = this.#newest.get(partition);
-    if (!batch || batch.sequence || batch.records.length === BATCH_RECORDS || batch.size + size > BATCH_BYTES || batch.openedAt < oldest) {
+    if (
+      !batch ||
+      batch.sequence ||
+      batch.records.length === BATCH_RECORDS ||
+      batch.size + size > BATCH_BYTES ||
+      batch.openedAt < oldest
+    ) {
       batch = { topic, partition, sequence: 0, openedAt: at, records: [], outcomes: [], size: 0, mayBeWritten: false };
       this.#newest.set(partition, batch);
       this.#batches.add(batch);
@@ -90,7 +96,11 @@ export class Outbox {
     if (!failure) {
       const { stalled } = this.window;
       const hasLeader = partitions.map(({ leader }) => leader >= 0);
-      const partitioner = new Partitioner(hasLeader, (index) => stalled.size > 0 && stalled.has(`${name}-${index}`), now);
+      const partitioner = new Partitioner(
+        hasLeader,
+        (index) => stalled.size > 0 && stalled.has(`${name}-${index}`),
+        now,
+      );
       this.#partitioners.set(name, partitioner);
       for (const queued of this.#unplaced.get(name) ?? []) this.#place(queued, partitioner);
       this.#unplaced.delete(name);
@@ -134,7 +144,8 @@ export class Outbox {
 
   /** A broker may describe an added partition before it can write to it. The next description tells if it is gone. */
   #judge(error: LograftError, { topic, records, openedAt }: Batch): LograftError {
-    if (error.code !== "UNKNOWN_PARTITION" || !this.#partitioners.get(topic)?.has(records[0].partition as number)) return error;
+    if (error.code !== "UNKNOWN_PARTITION" || !this.#partitioners.get(topic)?.has(records[0].partition as number))
+      return error;
     this.#lookupsDue.set(topic, openedAt);
     return new LograftError("LEADER_NOT_AVAILABLE", error.message);
   }
@@ -150,14 +161,18 @@ export class Outbox {
     const stalled = [...this.#batches].filter(({ partition }) => this.window.stalled.has(partition));
     this.#stalledCount = stalled.reduce((sum, { records }) => sum + records.length, 0);
     this.#stalledBytes = stalled.reduce((sum, { size }) => sum + size, 0);
-    for (const [topic, { describedAt }] of this.#partitioners) if (now - describedAt > 2 * REFRESH_MS) this.#partitioners.delete(topic);
+    for (const [topic, { describedAt }] of this.#partitioners)
+      if (now - describedAt > 2 * REFRESH_MS) this.#partitioners.delete(topic);
   }
 
   giveUp(queuedUntil: number, when: string, cause?: LograftError): void {
     const failure = (place: string, mayBeWritten: boolean) => {
       if (cause && (!cause.retriable || (refusesStream(cause) && !mayBeWritten))) return cause;
       const [code, fate] = mayBeWritten ? ["OUTCOME_UNKNOWN", "may be"] : ["REQUEST_TIMED_OUT", "is not"];
-      return new LograftError(code, `a record for ${place} was not acknowledged ${when}, and ${fate} written${cause ? `: ${cause.message}` : ""}`);
+      return new LograftError(
+        code,
+        `a record for ${place} was not acknowledged ${when}, and ${fate} written${cause ? `: ${cause.message}` : ""}`,
+      );
     };
     for (const topic of this.#unplaced.keys()) this.#failUnplaced(topic, queuedUntil, failure(topic, false));
     const late = [...this.#batches].filter(({ openedAt }) => openedAt <= queuedUntil);

@@ -59,7 +59,8 @@ export class PublishStream {
   #inBatches() {
     const stream = this.link.stream(logService.PublishBatch);
     void this.#receive(stream, (response) => response);
-    return (request: Request, producerName: string) => stream.send({ ...request, producerName, partialResponses: true });
+    return (request: Request, producerName: string) =>
+      stream.send({ ...request, producerName, partialResponses: true });
   }
 
   /** For a broker of version 0.3.0 or older. */
@@ -73,11 +74,19 @@ export class PublishStream {
     }));
     return ({ correlationId, firstSequence, records }: Request, name: string) =>
       records.forEach((record, i) =>
-        stream.send({ ...record, correlationId: correlationId * BATCH_RECORDS + i, producerName: i === 0 ? name : "", sequence: firstSequence + i }),
+        stream.send({
+          ...record,
+          correlationId: correlationId * BATCH_RECORDS + i,
+          producerName: i === 0 ? name : "",
+          sequence: firstSequence + i,
+        }),
       );
   }
 
-  async #receive<Sent, Received>(stream: QueuedStream<Sent, Received>, asBatch: (received: Received) => Response): Promise<void> {
+  async #receive<Sent, Received>(
+    stream: QueuedStream<Sent, Received>,
+    asBatch: (received: Received) => Response,
+  ): Promise<void> {
     let isAnswered = false;
     this.#wake = () => stream.wake();
     try {

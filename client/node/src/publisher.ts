@@ -68,7 +68,10 @@ export class Publisher {
     const size = sizeToPublish(record);
     if (this.#isFull) {
       const cure = "await earlier records, use publishAll, or raise publishBufferBytes";
-      throw new LograftError("BUSY", `the ${this.#outbox.count} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
+      throw new LograftError(
+        "BUSY",
+        `the ${this.#outbox.count} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`,
+      );
     }
     this.#outbox.add({ topic, record, size, outcome, at: performance.now() });
     this.#wake();
@@ -102,7 +105,10 @@ export class Publisher {
 
   warnOfExit(): void {
     const { count } = this.#outbox;
-    if (count > 0) this.connection.warn(`the process exits, and ${count} unacknowledged records may be lost; await cluster.close() first`);
+    if (count > 0)
+      this.connection.warn(
+        `the process exits, and ${count} unacknowledged records may be lost; await cluster.close() first`,
+      );
   }
 
   /** What the application publishes in this turn of the event loop goes out together. */

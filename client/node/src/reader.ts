@@ -8,7 +8,14 @@ import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
 import { runAsHandler } from "./handler-scope";
 import { after, FENCED, lastOfEach, MISSING, Reading } from "./reading";
 import { type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
-import { optionForNewBrokers, POLL_INTERVAL_MS_MAX, pollIntervalMs, type RebalanceCallback, type SubscribeOptions, startOf } from "./subscribe-options";
+import {
+  optionForNewBrokers,
+  POLL_INTERVAL_MS_MAX,
+  pollIntervalMs,
+  type RebalanceCallback,
+  type SubscribeOptions,
+  startOf,
+} from "./subscribe-options";
 import { SubscribeStream } from "./subscribe-stream";
 import { TopicChanges } from "./topic-changes";
 import { transact } from "./transactions";
@@ -89,7 +96,8 @@ export class Reader {
       // A callback may have stopped the subscription.
       if (this.isStopped) return [];
       const records = this.#takeFrom(stream, count, now);
-      if (records.length === 0 && !this.isAtEnd) await stream.call.changed(Math.max(0, Math.min(WAIT_MS, deadline - now)));
+      if (records.length === 0 && !this.isAtEnd)
+        await stream.call.changed(Math.max(0, Math.min(WAIT_MS, deadline - now)));
       return records;
     } catch (error) {
       if (this.#hasCallbackFailed) throw error;
@@ -206,10 +214,15 @@ export class Reader {
     const { warn } = this.connection;
     const credit = bufferBytes === undefined ? new GrowingCredit() : undefined;
     const hasGroup = Boolean(group);
-    const stream = new SubscribeStream(this.connection, { hasGroup }, (send) => new Reading(send, hasGroup, warn, credit, this.assignment));
+    const stream = new SubscribeStream(
+      this.connection,
+      { hasGroup },
+      (send) => new Reading(send, hasGroup, warn, credit, this.assignment),
+    );
     this.#stream = stream;
     stream.call.onFailure = ({ message }) => {
-      if (this.hasUnhandled) warn(`the subscription's stream has ended while the application is handling records: ${message}`);
+      if (this.hasUnhandled)
+        warn(`the subscription's stream has ended while the application is handling records: ${message}`);
     };
     if (!group) await this.#updatePositions(stream.link);
     stream.start({
@@ -242,7 +255,10 @@ export class Reader {
     this.#isBrokerOld = stream.reading.isBrokerOld = !started;
     if (started) return true;
     const { paused, seeks } = this.assignment;
-    const option = paused.size + seeks.size > 0 ? "seek or pause" : optionForNewBrokers(this.options, this.connection.sessionTimeoutMs);
+    const option =
+      paused.size + seeks.size > 0
+        ? "seek or pause"
+        : optionForNewBrokers(this.options, this.connection.sessionTimeoutMs);
     if (option) throw needsNewBroker(option);
     if (!(isSurprise && this.#needsReleaseTimeout)) return true;
     this.#stream = undefined;
@@ -317,7 +333,9 @@ export class Reader {
     if (this.options.maxPollIntervalMs !== undefined || this.#isBrokerOld || tookMs <= this.#pollIntervalMs) return;
     this.#pollIntervalMs = Math.min(2 * tookMs, POLL_INTERVAL_MS_MAX);
     const cure = "set maxPollIntervalMs to choose it yourself";
-    this.connection.warn(`one record took ${tookMs} ms, so the member joins again with a poll interval of ${this.#pollIntervalMs} ms; ${cure}`);
+    this.connection.warn(
+      `one record took ${tookMs} ms, so the member joins again with a poll interval of ${this.#pollIntervalMs} ms; ${cure}`,
+    );
   }
 }
 

@@ -57,9 +57,21 @@ export class Reading {
   }
 
   /** Returns the partitions that are new to the application. The caller passes on revoked and lost ones after its callbacks. */
-  onResponse({ records, creditUsed, membership, assigned, revoked, lost, committed, warning, sought, atEnd }: Response): TopicPartition[] {
+  onResponse({
+    records,
+    creditUsed,
+    membership,
+    assigned,
+    revoked,
+    lost,
+    committed,
+    warning,
+    sought,
+    atEnd,
+  }: Response): TopicPartition[] {
     if (records.length > 0) {
-      const current = this.#seeking.size === 0 ? records : records.filter((record) => !this.#seeking.has(nameOf(record)));
+      const current =
+        this.#seeking.size === 0 ? records : records.filter((record) => !this.#seeking.has(nameOf(record)));
       // Older brokers do not say how much credit a response took. Too much credit only makes the buffer larger.
       this.#deliveries.push({ records: current, membership, credit: creditUsed || generousSize(records) });
       this.#rewindPaused();
@@ -158,7 +170,8 @@ export class Reading {
       if (!error.retriable && !TAKEN_AWAY.includes(error.code)) throw error;
       const name = nameOf(position);
       this.warn(`offset ${position.offset} of ${name} was not committed: ${error.message}`);
-      if (error.retriable && this.positions.get(name)?.offset === position.offset) this.#uncommitted.set(name, position);
+      if (error.retriable && this.positions.get(name)?.offset === position.offset)
+        this.#uncommitted.set(name, position);
     }
   }
 
@@ -179,7 +192,8 @@ export class Reading {
     let size = 0;
     for (const { records, credit, membership } of this.#deliveries) {
       size += credit;
-      if (taken.length > 0 && (taken.length >= count || size > JOINED_BYTES_MAX || membership !== this.membership)) break;
+      if (taken.length > 0 && (taken.length >= count || size > JOINED_BYTES_MAX || membership !== this.membership))
+        break;
       for (const record of records.splice(0, count - taken.length)) taken.push(fromWire(record));
     }
     return taken;

@@ -63,13 +63,25 @@ export function nameOf({ topic, partition }: TopicPartition): string {
 }
 
 /** Copies the bytes, so that the caller may reuse its buffers while the record is retried. */
-export function toWire({ topic, value, key, headers, partition, timestampMs, deliverAtMs }: Message): PublishOneRequest {
+export function toWire({
+  topic,
+  value,
+  key,
+  headers,
+  partition,
+  timestampMs,
+  deliverAtMs,
+}: Message): PublishOneRequest {
   if (typeof topic !== "string") throw new TypeError("a message needs a topic");
   if (value === undefined) throw new TypeError("a message needs a value; null writes a tombstone");
-  if (!Number.isInteger(partition ?? 0) || Math.abs(partition ?? 0) >= 2 ** 31) throw new TypeError("a partition is a whole number");
-  if (!isTime(timestampMs) || !isTime(deliverAtMs)) throw new TypeError("timestampMs and deliverAtMs are numbers of milliseconds");
+  if (!Number.isInteger(partition ?? 0) || Math.abs(partition ?? 0) >= 2 ** 31)
+    throw new TypeError("a partition is a whole number");
+  if (!isTime(timestampMs) || !isTime(deliverAtMs))
+    throw new TypeError("timestampMs and deliverAtMs are numbers of milliseconds");
   if (deliverAtMs && deliverAtMs > 0 && deliverAtMs < Date.UTC(1973, 0)) {
-    throw new RangeError(`deliverAtMs ${deliverAtMs} is before 1973; give milliseconds since 1970, not seconds or a delay`);
+    throw new RangeError(
+      `deliverAtMs ${deliverAtMs} is before 1973; give milliseconds since 1970, not seconds or a delay`,
+    );
   }
   return {
     topic,
@@ -96,14 +108,17 @@ function headersToWire(headers: NonNullable<Message["headers"]>): Header[] {
 /** At least the encoded size. */
 export function sizeOf({ topic = "", record }: PublishOneRequest): number {
   let size = Buffer.byteLength(topic) + (record?.key?.length ?? 0) + (record?.value?.length ?? 0) + 4 * FIELD_BYTES;
-  if (record?.headers) for (const { key = "", value } of record.headers) size += Buffer.byteLength(key) + (value?.length ?? 0) + FIELD_BYTES;
+  if (record?.headers)
+    for (const { key = "", value } of record.headers)
+      size += Buffer.byteLength(key) + (value?.length ?? 0) + FIELD_BYTES;
   return size;
 }
 
 /** As {@link sizeOf}, but throws for a record that no request can carry. */
 export function sizeToPublish(record: PublishOneRequest): number {
   const size = sizeOf(record);
-  if (size > REQUEST_BYTES_MAX) throw new LograftError("RECORD_TOO_LARGE", `the record has ${size} bytes; the limit is ${REQUEST_BYTES_MAX}`);
+  if (size > REQUEST_BYTES_MAX)
+    throw new LograftError("RECORD_TOO_LARGE", `the record has ${size} bytes; the limit is ${REQUEST_BYTES_MAX}`);
   return size;
 }
 

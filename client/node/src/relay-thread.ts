@@ -5,7 +5,15 @@ import { type MessagePort, parentPort } from "node:worker_threads";
 import { type StatusObject, status } from "@grpc/grpc-js";
 import { Link } from "./connection";
 import { heartbeatIntervalMs, heartbeatOf } from "./heartbeats";
-import { bufferOf, DETAILS, type Destination, type FromThread, type Order, type ToThread, threadFailure } from "./relay";
+import {
+  bufferOf,
+  DETAILS,
+  type Destination,
+  type FromThread,
+  type Order,
+  type ToThread,
+  threadFailure,
+} from "./relay";
 
 // A main thread that has not seen a failure after this time is blocked, and cannot report it.
 const BLOCKED_MS = 2_000;
@@ -23,12 +31,17 @@ parentPort?.on("message", (order: Order) => {
   }
 });
 
-function relay({ address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path }: Destination, port: MessagePort): void {
+function relay(
+  { address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path }: Destination,
+  port: MessagePort,
+): void {
   const post = (message: FromThread) => port.postMessage(message);
   // Buffers arrive in a thread as plain arrays.
   const credentials =
     security &&
-    Object.fromEntries(Object.entries(security).map(([name, value]) => [name, value instanceof Uint8Array ? bufferOf(value) : value]));
+    Object.fromEntries(
+      Object.entries(security).map(([name, value]) => [name, value instanceof Uint8Array ? bufferOf(value) : value]),
+    );
   const link = new Link(address, credentials as typeof security, clientId, useProxy, clusterId, sessionTimeoutMs);
   link.promiseHeartbeats();
   const call = link.duplex({ path, requestSerialize: same, responseDeserialize: same });
@@ -51,7 +64,10 @@ function relay({ address, security, clientId, useProxy, clusterId, sessionTimeou
     } else {
       call.write(bufferOf(message));
       // The first request has to be the application's.
-      heartbeats ??= setInterval(() => call.writableEnded || call.write(heartbeat), heartbeatIntervalMs(sessionTimeoutMs));
+      heartbeats ??= setInterval(
+        () => call.writableEnded || call.write(heartbeat),
+        heartbeatIntervalMs(sessionTimeoutMs),
+      );
     }
   });
   call.on("data", (response: Buffer) => {
@@ -64,9 +80,10 @@ function relay({ address, security, clientId, useProxy, clusterId, sessionTimeou
   });
   call.on("error", finish);
   // The status may come before the last responses are read.
-  void Promise.all([new Promise<StatusObject>((resolve) => call.on("status", resolve)), new Promise((resolve) => call.on("end", resolve))]).then(
-    ([ended]) => finish(ended),
-  );
+  void Promise.all([
+    new Promise<StatusObject>((resolve) => call.on("status", resolve)),
+    new Promise((resolve) => call.on("end", resolve)),
+  ]).then(([ended]) => finish(ended));
 
   function finish({ code, details, metadata }: Pick<StatusObject, "code" | "details"> & Partial<StatusObject>): void {
     if (isFinished) return;
@@ -75,6 +92,10 @@ function relay({ address, security, clientId, useProxy, clusterId, sessionTimeou
     clearInterval(heartbeats);
     link.close();
     if (code === status.OK || code === status.CANCELLED) port.close();
-    else report = setTimeout(() => writeSync(2, `lograft: a stream to ${address} has ended while the event loop is blocked: ${details}\n`), BLOCKED_MS);
+    else
+      report = setTimeout(
+        () => writeSync(2, `lograft: a stream to ${address} has ended while the event loop is blocked: ${details}\n`),
+        BLOCKED_MS,
+      );
   }
 }

@@ -29,7 +29,10 @@ let shared: { thread: Thread; calls: Set<EventEmitter> } | undefined;
 
 function startThread(): NonNullable<typeof shared> {
   // The application's options, such as --inspect or --import, are not meant for this thread.
-  const started = { thread: new Thread(join(__dirname, "relay-thread.js"), { execArgv: [] }), calls: new Set<EventEmitter>() };
+  const started = {
+    thread: new Thread(join(__dirname, "relay-thread.js"), { execArgv: [] }),
+    calls: new Set<EventEmitter>(),
+  };
   started.thread.on("error", (error) => {
     if (shared === started) shared = undefined;
     for (const call of started.calls) call.emit("error", threadFailure(error));
@@ -47,7 +50,10 @@ export class RelayedCall<Request, Response> extends EventEmitter {
   readonly #port: MessagePort;
   readonly #serialize: (request: Request) => Buffer;
 
-  constructor(destination: Destination, method: Pick<MethodDefinition<Request, Response>, "requestSerialize" | "responseDeserialize">) {
+  constructor(
+    destination: Destination,
+    method: Pick<MethodDefinition<Request, Response>, "requestSerialize" | "responseDeserialize">,
+  ) {
     super();
     this.#serialize = method.requestSerialize;
     const { thread, calls } = (shared ??= startThread());

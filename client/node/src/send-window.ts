@@ -45,7 +45,8 @@ interface Sent {
 }
 
 export const isUnsettled = (batch: Batch) => batch.records.length > 0;
-const follows = (batch: Batch, other: Batch) => batch.sequence === (other.sequence && other.sequence + other.records.length);
+const follows = (batch: Batch, other: Batch) =>
+  batch.sequence === (other.sequence && other.sequence + other.records.length);
 
 /**
  * A request carries batches of several partitions. A batch gets its sequences when it is first sent.

@@ -65,7 +65,9 @@ export class SequencedOutbox {
     const { sequence, size } = queued;
     if (this.failure) throw this.failure;
     if (!Number.isInteger(sequence) || sequence <= this.#lastSequence || sequence > SEQUENCE_MAX) {
-      throw new RangeError(`sequence ${sequence} is not a whole number from ${this.#lastSequence + 1} to 2^46 - 1; sequences must increase`);
+      throw new RangeError(
+        `sequence ${sequence} is not a whole number from ${this.#lastSequence + 1} to 2^46 - 1; sequences must increase`,
+      );
     }
     const [lowestRefused = Infinity] = this.#refused;
     if (this.#bytes >= this.bufferBytes || sequence > lowestRefused) {
@@ -102,7 +104,13 @@ export class SequencedOutbox {
     const { record, size, resolve, reject } = this.#inFlight.shift() as Sequenced;
     this.#bytes -= size + RECORD_OVERHEAD_BYTES;
     if (error) return reject(error);
-    resolve({ topic: record.topic as string, partition, offset: offset < 0 ? null : offset, duplicate, unverified: duplicate && (unverified || offset < 0) });
+    resolve({
+      topic: record.topic as string,
+      partition,
+      offset: offset < 0 ? null : offset,
+      duplicate,
+      unverified: duplicate && (unverified || offset < 0),
+    });
   }
 
   /** The unanswered records are sent again first. */
@@ -114,7 +122,8 @@ export class SequencedOutbox {
   giveUp(code: string, cause: string): LograftError {
     const advice = `create the producer again, and resend from sequence ${this.oldest?.sequence}`;
     this.failure = new LograftError(code, `${cause}; the unacknowledged records may be written, so ${advice}`);
-    for (const { reject } of [...this.#inFlight.splice(0), ...this.#next.splice(0).reverse(), ...this.#later.splice(0)]) reject(this.failure);
+    for (const { reject } of [...this.#inFlight.splice(0), ...this.#next.splice(0).reverse(), ...this.#later.splice(0)])
+      reject(this.failure);
     return this.failure;
   }
 }

@@ -5,7 +5,11 @@ import type { _lograft_v1_SubscribeRequest_Start as Start } from "./generated/lo
 import type { Position, TopicPartition } from "./records";
 import { checkedMs, DEFAULT_TIMEOUTS } from "./timeouts";
 
-const RESETS = { earliest: "OFFSET_RESET_EARLIEST", latest: "OFFSET_RESET_LATEST", error: "OFFSET_RESET_ERROR" } as const;
+const RESETS = {
+  earliest: "OFFSET_RESET_EARLIEST",
+  latest: "OFFSET_RESET_LATEST",
+  error: "OFFSET_RESET_ERROR",
+} as const;
 export const POLL_INTERVAL_MS_MAX = 86_400_000;
 
 /** Runs between records. A promise that it returns is awaited. */
@@ -47,17 +51,22 @@ export interface SubscribeOptions {
 
 export function checkOptions(options: SubscribeOptions): void {
   const { group, start = "earliest", maxPollIntervalMs, idleTimeoutMs } = options;
-  if (!(start instanceof Date ? start.getTime() >= 0 : start in RESETS)) throw new TypeError("start is earliest, latest, error or a Date since 1970");
+  if (!(start instanceof Date ? start.getTime() >= 0 : start in RESETS))
+    throw new TypeError("start is earliest, latest, error or a Date since 1970");
   if (idleTimeoutMs !== undefined) checkedMs("idleTimeoutMs", idleTimeoutMs, 0, Infinity);
   if (maxPollIntervalMs !== undefined) checkedMs("maxPollIntervalMs", maxPollIntervalMs, 1, POLL_INTERVAL_MS_MAX);
   for (const name of ["onAssign", "onRevoke", "onLost"] as const) {
-    if (options[name] !== undefined && typeof options[name] !== "function") throw new TypeError(`${name} is no function`);
+    if (options[name] !== undefined && typeof options[name] !== "function")
+      throw new TypeError(`${name} is no function`);
   }
   if (!group && maxPollIntervalMs !== undefined) throw new TypeError("maxPollIntervalMs needs a group");
 }
 
 /** Infinity without a group, because no other member waits. */
-export function pollIntervalMs({ group, maxPollIntervalMs = DEFAULT_TIMEOUTS.maxPollIntervalMs }: SubscribeOptions): number {
+export function pollIntervalMs({
+  group,
+  maxPollIntervalMs = DEFAULT_TIMEOUTS.maxPollIntervalMs,
+}: SubscribeOptions): number {
   return group ? Math.round(maxPollIntervalMs) : Infinity;
 }
 

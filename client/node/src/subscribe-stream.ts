@@ -25,7 +25,9 @@ export class SubscribeStream {
     readingOf: (send: (request: SubscribeRequest) => void) => Reading,
   ) {
     this.link = connection.open();
-    this.call = options.hasGroup ? this.link.streamWithHeartbeats(logService.Subscribe) : this.link.stream(logService.Subscribe);
+    this.call = options.hasGroup
+      ? this.link.streamWithHeartbeats(logService.Subscribe)
+      : this.link.stream(logService.Subscribe);
     this.reading = readingOf((request) => this.call.send(request));
   }
 
@@ -56,7 +58,8 @@ export class SubscribeStream {
     reading.commit();
     const deadline = performance.now() + COMMIT_TIMEOUT_MS;
     while (reading.unansweredCommits > 0) {
-      if (performance.now() > deadline || call.hasEnded) throw new LograftError("REQUEST_TIMED_OUT", "the commit was not answered");
+      if (performance.now() > deadline || call.hasEnded)
+        throw new LograftError("REQUEST_TIMED_OUT", "the commit was not answered");
       await call.changed(WAIT_MS);
       const response = call.poll();
       if (response) {

@@ -111,7 +111,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
       try {
         for (let batch = await this.#next(maxRecords); batch.length > 0; batch = await this.#next(maxRecords)) {
           await this.#transformBatch(transactionalId, results, batch, unconfirmed);
-          for (const send of unconfirmed.splice(0)) send.failed(new LograftError("TRANSACTION_ABORTED", "the transaction was not confirmed"));
+          for (const send of unconfirmed.splice(0))
+            send.failed(new LograftError("TRANSACTION_ABORTED", "the transaction was not confirmed"));
         }
       } catch (error) {
         for (const send of unconfirmed) send.failed(error);
@@ -132,7 +133,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
   async commit(): Promise<void> {
     // A loop of polls may commit after its last poll, which has returned nothing.
     if (this.use === "poll" && this.#reader.hasLeft && this.#taken.count === 0) return;
-    if (!this.#options.group || !this.use || this.#reader.hasLeft) throw new Error("commit needs a group, and is called inside the loop");
+    if (!this.#options.group || !this.use || this.#reader.hasLeft)
+      throw new Error("commit needs a group, and is called inside the loop");
     // Only transactions commit the records of transform.
     if (this.use === "transform") return;
     await this.#reader.commit();
@@ -223,7 +225,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   #begin(use: Use, maxRecords: number): void {
     if (!(maxRecords >= 1)) throw new RangeError(`maxRecords ${maxRecords} is below 1`);
-    if (this.use && !(use === "poll" && this.use === "poll")) throw new Error("a subscription is read only once; subscribe again");
+    if (this.use && !(use === "poll" && this.use === "poll"))
+      throw new Error("a subscription is read only once; subscribe again");
     this.use = use;
   }
 
@@ -269,7 +272,12 @@ export class Subscription implements AsyncIterable<LogRecord> {
   }
 
   /** Leaves the spans of the results that are not committed in `unconfirmed`. */
-  async #transformBatch(transactionalId: string, results: Results, batch: LogRecord[], unconfirmed: Send[]): Promise<void> {
+  async #transformBatch(
+    transactionalId: string,
+    results: Results,
+    batch: LogRecord[],
+    unconfirmed: Send[],
+  ): Promise<void> {
     const reader = this.#reader;
     const request = { transactionalId, group: this.#options.group };
     const builder = new TransactionBuilder();
@@ -285,7 +293,9 @@ export class Subscription implements AsyncIterable<LogRecord> {
       return isWritten;
     };
     for (const record of batch) {
-      const outputs = tracer ? await tracer.process(record, request, () => tracedResults(record)) : [...(await results(record))].map(toWire);
+      const outputs = tracer
+        ? await tracer.process(record, request, () => tracedResults(record))
+        : [...(await results(record))].map(toWire);
       const full = builder.add(record, outputs);
       if (full && !(await commit(full))) return;
       if (this.#isOver || reader.isBroken) break;
@@ -299,12 +309,14 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   /** A member whose partitions were taken away has none to seek or pause, which is no error. */
   #allPartitions(): TopicPartition[] {
-    if (!this.#reader.hasBeenAssigned) throw new Error("the subscription has no partitions yet; seek or pause in the option onAssign");
+    if (!this.#reader.hasBeenAssigned)
+      throw new Error("the subscription has no partitions yet; seek or pause in the option onAssign");
     return this.assignment();
   }
 
   #seek(partitions: readonly TopicPartition[], target: Omit<Seek, keyof TopicPartition>): void {
-    if (this.use === "transform") throw new Error("transform cannot seek, because it would write results twice or skip records");
+    if (this.use === "transform")
+      throw new Error("transform cannot seek, because it would write results twice or skip records");
     this.#reader.seek(partitions.map(({ topic, partition }) => ({ topic, partition, ...target })));
   }
 

@@ -3,7 +3,10 @@
 import { LograftError } from "./errors";
 
 /** The defaults of the options of the same names. */
-export const DEFAULT_TIMEOUTS = Object.freeze({ sessionTimeoutMs: 30_000 as number, maxPollIntervalMs: 300_000 as number });
+export const DEFAULT_TIMEOUTS = Object.freeze({
+  sessionTimeoutMs: 30_000 as number,
+  maxPollIntervalMs: 300_000 as number,
+});
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
 

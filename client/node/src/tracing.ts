@@ -68,7 +68,9 @@ export class Tracer {
 
   readonly #findsProvider = (): boolean => {
     const provider = this.api.trace.getTracerProvider();
-    return !(provider instanceof this.api.ProxyTracerProvider) || provider.getDelegateTracer(NAME, version) !== undefined;
+    return (
+      !(provider instanceof this.api.ProxyTracerProvider) || provider.getDelegateTracer(NAME, version) !== undefined
+    );
   };
 
   /**
@@ -78,7 +80,10 @@ export class Tracer {
   startSend(request: PublishOneRequest): Send {
     const { context, SpanKind } = this.api;
     const sender = context.active();
-    const own = this.#read(sender, (request.record?.headers ?? []).map(({ key = "", value }) => [key, value] as const));
+    const own = this.#read(
+      sender,
+      (request.record?.headers ?? []).map(({ key = "", value }) => [key, value] as const),
+    );
     const parent = this.#spanIn(sender) ? sender : own;
     const span = this.#start("send", request.topic ?? "", SpanKind.PRODUCER, parent, own);
     this.#guarded(() => this.#write(this.#within(parent, span), request));
@@ -89,7 +94,11 @@ export class Tracer {
    * Runs the work in a span that is a child of the record's send. The active span is only linked. As the parent of records
    * without a context, it would collect all that a reader ever handles in one trace.
    */
-  async process<Result>(record: LogRecord, reader: { group?: string; attempt?: number }, work: () => Result): Promise<Awaited<Result>> {
+  async process<Result>(
+    record: LogRecord,
+    reader: { group?: string; attempt?: number },
+    work: () => Result,
+  ): Promise<Awaited<Result>> {
     const { context, ROOT_CONTEXT, SpanKind } = this.api;
     const parent = this.#read(ROOT_CONTEXT, record.headers);
     const span = this.#start("process", record.topic, SpanKind.CONSUMER, parent, context.active(), {
@@ -108,7 +117,14 @@ export class Tracer {
     }
   }
 
-  #start(operation: string, topic: string, kind: OpenTelemetry.SpanKind, parent: OpenTelemetry.Context, related: OpenTelemetry.Context, more = {}) {
+  #start(
+    operation: string,
+    topic: string,
+    kind: OpenTelemetry.SpanKind,
+    parent: OpenTelemetry.Context,
+    related: OpenTelemetry.Context,
+    more = {},
+  ) {
     return this.#guarded(() => {
       const linked = this.#spanIn(related);
       const links = linked && linked.spanId !== this.#spanIn(parent)?.spanId ? [{ context: linked }] : [];
@@ -119,7 +135,9 @@ export class Tracer {
         "messaging.destination.name": topic,
         ...more,
       };
-      return this.api.trace.getTracer(NAME, version).startSpan(`${operation} ${topic}`, { kind, links, attributes }, parent);
+      return this.api.trace
+        .getTracer(NAME, version)
+        .startSpan(`${operation} ${topic}`, { kind, links, attributes }, parent);
     });
   }
 
@@ -129,7 +147,8 @@ export class Tracer {
 
   #fail(span: OpenTelemetry.Span | undefined, error: unknown): void {
     this.#guarded(() => {
-      const type = error instanceof LograftError ? error.code : error instanceof Error ? error.constructor.name : "_OTHER";
+      const type =
+        error instanceof LograftError ? error.code : error instanceof Error ? error.constructor.name : "_OTHER";
       span?.setAttribute("error.type", type).setStatus({ code: this.api.SpanStatusCode.ERROR, message: String(error) });
     });
     this.#end(span);
@@ -148,7 +167,10 @@ export class Tracer {
   /** The last header of a name counts, in any case. Propagators ignore values that they cannot parse. */
   #read(base: OpenTelemetry.Context, headers: Headers): OpenTelemetry.Context {
     const values = new Map([...headers].map(([name, value]) => [name.toLowerCase(), value]));
-    const getter = { keys: () => [...values.keys()], get: (_: unknown, name: string) => values.get(name.toLowerCase())?.toString() };
+    const getter = {
+      keys: () => [...values.keys()],
+      get: (_: unknown, name: string) => values.get(name.toLowerCase())?.toString(),
+    };
     return this.#guarded(() => this.api.propagation.extract(base, values, getter)) ?? base;
   }
 
@@ -159,7 +181,8 @@ export class Tracer {
     // The state belongs to the parent that is replaced, and an empty new state writes no header.
     if (replaced.has("traceparent")) replaced.add("tracestate");
     const kept = (record?.headers ?? []).filter(({ key = "" }) => !replaced.has(key.toLowerCase()));
-    if (record) record.headers = [...kept, ...Object.entries(fields).map(([key, value]) => ({ key, value: Buffer.from(value) }))];
+    if (record)
+      record.headers = [...kept, ...Object.entries(fields).map(([key, value]) => ({ key, value: Buffer.from(value) }))];
   }
 
   #guarded<Result>(step: () => Result): Result | undefined {
@@ -167,7 +190,10 @@ export class Tracer {
       return step();
     } catch (error) {
       if (this.#hasWarned) this.api.diag.debug("lograft: tracing failed", error);
-      else this.warn(`tracing failed, which affects no record; later failures go to OpenTelemetry's debug log: ${String(error)}`);
+      else
+        this.warn(
+          `tracing failed, which affects no record; later failures go to OpenTelemetry's debug log: ${String(error)}`,
+        );
       this.#hasWarned = true;
       return undefined;
     }
@@ -179,7 +205,11 @@ function placeAttributes({ partition, offset }: Place): OpenTelemetry.Attributes
 }
 
 /** Ends the spans with the outcome of their records, and passes that on. `places` finds each record's place in the result. */
-export async function endedBy<Result>(sends: Send[], outcome: Promise<Result>, places: (result: Result) => Place[]): Promise<Result> {
+export async function endedBy<Result>(
+  sends: Send[],
+  outcome: Promise<Result>,
+  places: (result: Result) => Place[],
+): Promise<Result> {
   try {
     const result = await outcome;
     const written = places(result);

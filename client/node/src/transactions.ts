@@ -12,7 +12,11 @@ import { endedBy, tracerOf } from "./tracing";
 const TIMEOUT_MS = 90_000;
 const OPEN_OUTCOMES = ["OUTCOME_UNKNOWN", "UNAVAILABLE", "REQUEST_TIMED_OUT"];
 
-export function transact(link: Link, request: TransactRequest, timeoutMs = TIMEOUT_MS): Promise<TransactResponse__Output> {
+export function transact(
+  link: Link,
+  request: TransactRequest,
+  timeoutMs = TIMEOUT_MS,
+): Promise<TransactResponse__Output> {
   return link.call(logService.Transact, request, Math.min(timeoutMs, TIMEOUT_MS));
 }
 
@@ -58,9 +62,12 @@ export class Transactions {
         }
         isSent = true;
         const { duplicate, records: places } = await transact(link, request, leftMs());
-        if (duplicate && !mayBeWritten) throw new LograftError("TRANSACTION_ABORTED", `another transaction was counted in group '${group}'`);
+        if (duplicate && !mayBeWritten)
+          throw new LograftError("TRANSACTION_ABORTED", `another transaction was counted in group '${group}'`);
         return records.map(({ topic = "", partition = -1 }, i) =>
-          duplicate ? { topic, partition, offset: null } : { topic, partition: places[i].partition, offset: places[i].offset },
+          duplicate
+            ? { topic, partition, offset: null }
+            : { topic, partition: places[i].partition, offset: places[i].offset },
         );
       } catch (error) {
         failure = known(error);
@@ -71,7 +78,9 @@ export class Transactions {
       mayBeWritten ||= isSent && OPEN_OUTCOMES.includes(failure.code);
       const mayPass = failure.retriable || failure.code === "TRANSACTION_ABORTED";
       if (!mayPass || (mayBeWritten && !group) || performance.now() >= deadline) {
-        throw mayBeWritten && failure.code !== "OUTCOME_UNKNOWN" ? new LograftError("OUTCOME_UNKNOWN", failure.message) : failure;
+        throw mayBeWritten && failure.code !== "OUTCOME_UNKNOWN"
+          ? new LograftError("OUTCOME_UNKNOWN", failure.message)
+          : failure;
       }
       await retries.pause("the transaction", failure);
     }

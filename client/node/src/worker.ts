@@ -71,8 +71,12 @@ export class Worker {
    *
    * With `renew: false`, the record of a handler that runs longer than the queue's lease is delivered again.
    */
-  async process(handler: Handler, { concurrency = 1, renew = true }: { concurrency?: number; renew?: boolean } = {}): Promise<void> {
-    if (!Number.isInteger(concurrency) || concurrency < 1) throw new RangeError(`concurrency ${concurrency} is below 1`);
+  async process(
+    handler: Handler,
+    { concurrency = 1, renew = true }: { concurrency?: number; renew?: boolean } = {},
+  ): Promise<void> {
+    if (!Number.isInteger(concurrency) || concurrency < 1)
+      throw new RangeError(`concurrency ${concurrency} is below 1`);
     if (typeof handler !== "function") throw new TypeError("the handler is no function");
     if (types.isGeneratorFunction(handler)) throw new TypeError(NO_GENERATOR);
     this.#start.renewManually = !renew;
@@ -141,7 +145,8 @@ export class Worker {
     }
     const deadline = performance.now() + CLOSE_TIMEOUT_MS;
     for (stream.finish(); !stream.hasEnded; this.#receive(stream)) {
-      if (performance.now() > deadline) throw new LograftError("REQUEST_TIMED_OUT", "the last settlements were not answered");
+      if (performance.now() > deadline)
+        throw new LograftError("REQUEST_TIMED_OUT", "the last settlements were not answered");
       await stream.changed(WAIT_MS);
     }
   }
@@ -154,7 +159,9 @@ export class Worker {
         stream.send({ settle: [{ ...settle, id: delivery.id }], credit });
       } else {
         const { topic, partition, offset } = delivery.record ?? {};
-        this.#connection.warn(`${topic}-${partition}@${offset} is delivered again, because its stream ended before its handler`);
+        this.#connection.warn(
+          `${topic}-${partition}@${offset} is delivered again, because its stream ended before its handler`,
+        );
         if (credit > 0) run.stream?.send({ credit });
       }
       run.stream?.wake();
@@ -189,7 +196,9 @@ export class Worker {
       if (error instanceof Retry) {
         return { action: "WORK_ACTION_RETRY", reason: reasonOf(error.message), pauseMs: this.#pauseMs(error.afterMs) };
       }
-      this.#connection.warn(`the handler failed on ${record.topic}-${record.partition}@${record.offset}: ${textOf(error)}`);
+      this.#connection.warn(
+        `the handler failed on ${record.topic}-${record.partition}@${record.offset}: ${textOf(error)}`,
+      );
       return { action: "WORK_ACTION_RETRY", reason: reasonOf(error) };
     }
   }
@@ -197,9 +206,12 @@ export class Worker {
   /** Undefined stands for the queue's own pause. */
   #pauseMs(after: unknown): number | undefined {
     const ms = typeof after === "string" && after.trim() !== "" ? Number(after) : after;
-    if (typeof ms === "number" && Number.isFinite(ms)) return Math.min(Math.max(0, Math.round(ms)), Number.MAX_SAFE_INTEGER);
+    if (typeof ms === "number" && Number.isFinite(ms))
+      return Math.min(Math.max(0, Math.round(ms)), Number.MAX_SAFE_INTEGER);
     if (after !== undefined) {
-      this.#connection.warn(`the pause ${inspect(after)} is no number of milliseconds, so the record is retried after the queue's own pause`);
+      this.#connection.warn(
+        `the pause ${inspect(after)} is no number of milliseconds, so the record is retried after the queue's own pause`,
+      );
     }
     return undefined;
   }

@@ -7,8 +7,10 @@ const { response, scriptedConnection, until } = require("./fakes");
 
 const RESULT = { topic: "results", value: "x" };
 const record = { topic: "orders", partition: 0, offset: 0, headers: [] };
-const queue = (request, broker) => request.start && broker.answer({ settled: [], deliveries: [1, 2].map((id) => ({ id, record })) });
-const topic = (request, broker) => request.start && broker.answer(response({ started: true, assigned: [record], records: [record], creditUsed: 1 }));
+const queue = (request, broker) =>
+  request.start && broker.answer({ settled: [], deliveries: [1, 2].map((id) => ({ id, record })) });
+const topic = (request, broker) =>
+  request.start && broker.answer(response({ started: true, assigned: [record], records: [record], creditUsed: 1 }));
 const writes = ({ correlationId, records }, broker) =>
   broker.answer({ correlationId, results: records.map((_, i) => ({ correlationId: i, partition: 0, offset: i })) });
 
@@ -71,7 +73,11 @@ test("the timeout ends the wait for a loop", async () => {
 });
 
 test("close returns at once in the body of a loop, whose record is committed unless the loop is left", async () => {
-  for (const [options, leaves] of [[undefined, false], [{ timeoutMs: 60_000 }, true], [{ timeoutMs: Infinity }, false]]) {
+  for (const [options, leaves] of [
+    [undefined, false],
+    [{ timeoutMs: 60_000 }, true],
+    [{ timeoutMs: Infinity }, false],
+  ]) {
     const { cluster, connection, requests } = clusterOf(topic, topic);
     for await (const _ of cluster.subscribe("orders", { group: "billing" })) {
       for await (const _ of cluster.subscribe("prices").batches()) break;
@@ -85,12 +91,16 @@ test("close returns at once in the body of a loop, whose record is committed unl
 });
 
 test("a timer of an earlier record is no part of the loop's body", async () => {
-  const two = (request, broker) => request.start && broker.answer(response({ started: true, records: [record, { ...record, offset: 1 }] }));
+  const two = (request, broker) =>
+    request.start && broker.answer(response({ started: true, records: [record, { ...record, offset: 1 }] }));
   const { cluster } = clusterOf(two);
   const events = [];
   let closed;
   for await (const { offset } of cluster.subscribe("orders", { group: "billing" })) {
-    if (offset === 0) closed = until(() => events.length === 1).then(() => cluster.close()).then(() => events.push("closed"));
+    if (offset === 0)
+      closed = until(() => events.length === 1)
+        .then(() => cluster.close())
+        .then(() => events.push("closed"));
     else await sleep(events.push("begun") * 30).then(() => events.push("handled"));
   }
   await closed;
@@ -102,14 +112,21 @@ test("a timer of the last record waits until the idle loop has left its group", 
   const { cluster } = clusterOf(topic);
   let hasLeft = false;
   let closed;
-  const orders = cluster.subscribe("orders", { group: "billing", onRevoke: () => sleep(10).then(() => (hasLeft = true)) });
-  for await (const _ of orders) closed = sleep(5).then(() => cluster.close()).then(() => hasLeft);
+  const orders = cluster.subscribe("orders", {
+    group: "billing",
+    onRevoke: () => sleep(10).then(() => (hasLeft = true)),
+  });
+  for await (const _ of orders)
+    closed = sleep(5)
+      .then(() => cluster.close())
+      .then(() => hasLeft);
 
   assert.equal(await closed, true);
 });
 
 test("close ends a polled subscription once its records are committed", async () => {
-  const commits = (request, broker) => (request.commit ? broker.answer(response({ committed: request.commit.positions })) : topic(request, broker));
+  const commits = (request, broker) =>
+    request.commit ? broker.answer(response({ committed: request.commit.positions })) : topic(request, broker);
   const { cluster } = clusterOf(commits);
   const orders = cluster.subscribe("orders", { group: "billing" });
   assert.equal((await orders.poll(5_000)).length, 1);

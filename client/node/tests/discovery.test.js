@@ -6,18 +6,26 @@ const { Connection, metadataService } = require("../dist/connection");
 const { learnBrokers } = require("../dist/discovery");
 const { LograftError } = require("../dist/errors");
 
-const BROKERS = [1, 2, 3, 4].map((port) => ({ endpoint: { host: "in", port }, externalEndpoint: { host: "out", port }, fenced: port === 4 }));
+const BROKERS = [1, 2, 3, 4].map((port) => ({
+  endpoint: { host: "in", port },
+  externalEndpoint: { host: "out", port },
+  fenced: port === 4,
+}));
 
 /** The addresses that a client tries, in their order. */
 async function used(listed, clusterAt = () => "ours", brokers = BROKERS) {
   const connection = new Connection([listed]);
   connection.open = (address) => ({
-    call: async () => (clusterAt(address) ? { clusterId: clusterAt(address), brokers } : Promise.reject(new LograftError("UNAVAILABLE", ""))),
+    call: async () =>
+      clusterAt(address)
+        ? { clusterId: clusterAt(address), brokers }
+        : Promise.reject(new LograftError("UNAVAILABLE", "")),
     close() {},
   });
   await learnBrokers(connection);
   const addresses = [];
-  for (; !addresses.includes(connection.address); connection.avoid({ address: connection.address })) addresses.push(connection.address);
+  for (; !addresses.includes(connection.address); connection.avoid({ address: connection.address }))
+    addresses.push(connection.address);
   return addresses;
 }
 
@@ -42,7 +50,10 @@ test("an address that leads nowhere or to another cluster is left out", async ()
 });
 
 test("loopback is external in any spelling", async () => {
-  const published = BROKERS.map(({ endpoint }) => ({ endpoint, externalEndpoint: { host: "localhost", port: endpoint.port } }));
+  const published = BROKERS.map(({ endpoint }) => ({
+    endpoint,
+    externalEndpoint: { host: "localhost", port: endpoint.port },
+  }));
 
   assert.ok((await used("127.0.0.1:1", () => "ours", published)).includes("localhost:2"));
 });

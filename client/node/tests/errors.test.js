@@ -9,19 +9,28 @@ test("the package words a remedy that it knows", () => {
   const reason = "ä".repeat(200);
   const error = errorOf("for commands", statusTrailer("UNAUTHENTICATED", { reason, remedy: "PROVIDE_CREDENTIALS" }));
 
-  assert.equal(error.message, `UNAUTHENTICATED: ${reason}; pass the client's files with connect({ security: DIR }) or LOGRAFT_SECURITY`);
-  assert.equal(errorOf("full; wait", statusTrailer("BUSY", { reason: "full", remedy: "NEWER" })).message, "BUSY: full; wait");
+  assert.equal(
+    error.message,
+    `UNAUTHENTICATED: ${reason}; pass the client's files with connect({ security: DIR }) or LOGRAFT_SECURITY`,
+  );
+  assert.equal(
+    errorOf("full; wait", statusTrailer("BUSY", { reason: "full", remedy: "NEWER" })).message,
+    "BUSY: full; wait",
+  );
 });
 
 test("only the data prove that a stream wrote nothing", () => {
   assert.ok(refusesStream(errorOf("full", statusTrailer("BUSY", { limit: "publish-streams" }))));
-  assert.ok(!refusesStream(errorOf("full", statusTrailer("BUSY", { limit: "publish-streams", may_be_written: "true" }))));
+  assert.ok(
+    !refusesStream(errorOf("full", statusTrailer("BUSY", { limit: "publish-streams", may_be_written: "true" }))),
+  );
   assert.ok(!refusesStream(errorOf("full", statusTrailer("BUSY"))));
 });
 
 test("the limit is decoded from the messages of 0.5.0", () => {
   const full = "reuse producers instead of creating new ones (limit max.producer.states)";
-  const advice = "; all records of orders-0 from sequence 2 on have failed: send them again with another producer or stream";
+  const advice =
+    "; all records of orders-0 from sequence 2 on have failed: send them again with another producer or stream";
   const written = "full (limit publish-streams); records without an answer may have been written";
 
   assert.ok(refusesProducer(errorOf(full, statusTrailer("BUSY"))));
@@ -33,5 +42,6 @@ test("the limit is decoded from the messages of 0.5.0", () => {
 
 test("a truncated trailer is ignored", () => {
   const whole = statusTrailer("BUSY", { limit: "open-calls" });
-  for (let size = 0; size < whole.length; size++) assert.equal(errorOf("full", whole.subarray(0, size)).code, "UNAVAILABLE");
+  for (let size = 0; size < whole.length; size++)
+    assert.equal(errorOf("full", whole.subarray(0, size)).code, "UNAVAILABLE");
 });

@@ -4,7 +4,11 @@ const { EventEmitter } = require("node:events");
 const { status } = require("@grpc/grpc-js");
 const { QueuedStream } = require("../dist/stream");
 
-exports.described = (name, count) => ({ name, topicId: Buffer.from(name), partitions: Array(count).fill({ leader: 1 }) });
+exports.described = (name, count) => ({
+  name,
+  topicId: Buffer.from(name),
+  partitions: Array(count).fill({ leader: 1 }),
+});
 
 /** Has one script for each link that is opened. A script gets each request, and the means to answer or to die. */
 exports.scriptedConnection = (...scripts) => {
@@ -13,7 +17,8 @@ exports.scriptedConnection = (...scripts) => {
     const requests = [];
     const broker = {
       answer: (response) => call.emit("data", response),
-      refuse: (details, data) => call.emit("error", { details, metadata: { get: () => [statusTrailer("BUSY", data)] } }),
+      refuse: (details, data) =>
+        call.emit("error", { details, metadata: { get: () => [statusTrailer("BUSY", data)] } }),
       die: (code = status.UNAVAILABLE) => call.emit("error", { code, details: "the broker is gone" }),
     };
     call.write = (request) => {
@@ -23,16 +28,42 @@ exports.scriptedConnection = (...scripts) => {
     call.end = () => setImmediate(() => call.emit("end") && call.emit("status", { code: status.OK }));
     const stream = () => new QueuedStream(call, "broker:7400");
     const describe = async (_, { names }) => ({ topics: names.map((name) => exports.described(name, 1)) });
-    return { requests, broker, call: describe, address: "broker:7400", stream, streamWithHeartbeats: stream, close() {} };
+    return {
+      requests,
+      broker,
+      call: describe,
+      address: "broker:7400",
+      stream,
+      streamWithHeartbeats: stream,
+      close() {},
+    };
   });
   const unopened = [...links];
   const avoided = [];
   const warnings = [];
-  return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warnings, warn: (message) => warnings.push(message), sessionTimeoutMs: 30_000, tracing: true };
+  return {
+    links,
+    avoided,
+    open: () => unopened.shift(),
+    avoid: (link) => avoided.push(link),
+    warnings,
+    warn: (message) => warnings.push(message),
+    sessionTimeoutMs: 30_000,
+    tracing: true,
+  };
 };
 
 /** A response of a Subscribe stream. */
-exports.response = (fields) => ({ records: [], assigned: [], revoked: [], committed: [], lost: [], sought: [], atEnd: false, ...fields });
+exports.response = (fields) => ({
+  records: [],
+  assigned: [],
+  revoked: [],
+  committed: [],
+  lost: [],
+  sought: [],
+  atEnd: false,
+  ...fields,
+});
 
 /** Waits for something that takes only a few turns of the event loop, or a short pause before a retry. */
 exports.until = async (condition) => {

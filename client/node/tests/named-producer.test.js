@@ -4,13 +4,26 @@ const { NamedProducer } = require("../dist/named-producer");
 const { scriptedConnection } = require("./fakes");
 
 const refusal = (code) => ({ failure: { code: `ERROR_CODE_${code}`, message: "planted" } });
-const answers = (special = {}) => ({ sequence }, broker) => broker.answer({ partition: 0, offset: sequence, duplicate: false, ...special[sequence] });
+const answers =
+  (special = {}) =>
+  ({ sequence }, broker) =>
+    broker.answer({ partition: 0, offset: sequence, duplicate: false, ...special[sequence] });
 
 async function outcomes(connection, sequences, timeoutMs = 60_000) {
   const producer = new NamedProducer(connection, "relay", { timeoutMs, bufferBytes: 1 << 20 }, () => {});
-  const all = await Promise.allSettled(sequences.map((sequence) => producer.publish({ topic: "orders", key: "k", value: "x", sequence })));
-  const closed = await producer.close().then(() => "closed", ({ code, name }) => code ?? name);
-  return [...all.map(({ value, reason }) => (value?.unverified ? "unverified" : (value?.offset ?? reason.code ?? reason.name))), closed];
+  const all = await Promise.allSettled(
+    sequences.map((sequence) => producer.publish({ topic: "orders", key: "k", value: "x", sequence })),
+  );
+  const closed = await producer.close().then(
+    () => "closed",
+    ({ code, name }) => code ?? name,
+  );
+  return [
+    ...all.map(({ value, reason }) =>
+      value?.unverified ? "unverified" : (value?.offset ?? reason.code ?? reason.name),
+    ),
+    closed,
+  ];
 }
 
 test("a new stream resends from the lowest failed sequence, to the same partitions", async () => {
@@ -18,8 +31,15 @@ test("a new stream resends from the lowest failed sequence, to the same partitio
   connection.links[1].call = () => assert.fail("the partition is chosen only once");
 
   assert.deepEqual(await outcomes(connection, [2, 5, 9]), [2, 5, 9, "closed"]);
-  const resent = connection.links[1].requests.map(({ producerName, sequence, partition }) => [producerName, sequence, partition]);
-  assert.deepEqual(resent, [["relay", 5, 0], ["", 9, 0]]);
+  const resent = connection.links[1].requests.map(({ producerName, sequence, partition }) => [
+    producerName,
+    sequence,
+    partition,
+  ]);
+  assert.deepEqual(resent, [
+    ["relay", 5, 0],
+    ["", 9, 0],
+  ]);
 });
 
 test("a record that is itself at fault fails alone, and close reports it", async () => {
@@ -29,8 +49,18 @@ test("a record that is itself at fault fails alone, and close reports it", async
 });
 
 test("no record is written after one that was given up", async () => {
-  assert.deepEqual(await outcomes(scriptedConnection(answers({ 1: refusal("UNKNOWN_TOPIC") })), [1, 2]), Array(3).fill("UNKNOWN_TOPIC"));
-  assert.deepEqual(await outcomes(scriptedConnection(() => {}), [1, 2], 10), Array(3).fill("OUTCOME_UNKNOWN"));
+  assert.deepEqual(
+    await outcomes(scriptedConnection(answers({ 1: refusal("UNKNOWN_TOPIC") })), [1, 2]),
+    Array(3).fill("UNKNOWN_TOPIC"),
+  );
+  assert.deepEqual(
+    await outcomes(
+      scriptedConnection(() => {}),
+      [1, 2],
+      10,
+    ),
+    Array(3).fill("OUTCOME_UNKNOWN"),
+  );
 });
 
 test("a duplicate without an offset is unverified", async () => {
@@ -49,8 +79,17 @@ test("flush throws the first failure since the last flush", async () => {
 });
 
 test("no record overtakes one that was refused for a full buffer", async () => {
-  const producer = new NamedProducer(scriptedConnection(answers()), "relay", { timeoutMs: 60_000, bufferBytes: 1 }, () => {});
-  const publish = (sequence) => producer.publish({ topic: "orders", value: "x", sequence }).then(({ offset }) => offset, ({ code }) => code);
+  const producer = new NamedProducer(
+    scriptedConnection(answers()),
+    "relay",
+    { timeoutMs: 60_000, bufferBytes: 1 },
+    () => {},
+  );
+  const publish = (sequence) =>
+    producer.publish({ topic: "orders", value: "x", sequence }).then(
+      ({ offset }) => offset,
+      ({ code }) => code,
+    );
 
   assert.deepEqual(await Promise.all([1, 2].map(publish)), [1, "BUSY"]);
   assert.equal(await publish(3), "BUSY");

@@ -41,7 +41,10 @@ test("a stalled partition holds back only its own records", () => {
   }
 
   answer(late, [0]);
-  assert.deepEqual(requests().map(({ records }) => records.length), [10]);
+  assert.deepEqual(
+    requests().map(({ records }) => records.length),
+    [10],
+  );
 });
 
 test("an unknown partition is retried while the description has it", () => {
@@ -70,7 +73,10 @@ test("stalled records leave room, and fail at their own time", () => {
   assert.deepEqual([outcomes[0], outcomes[1], outbox.hasRoom], ["OUTCOME_UNKNOWN", "waits", true]);
   outbox.onTick(605_000);
   answer(late, [0]);
-  assert.deepEqual([outcomes[0], outcomes[1], requests(), outbox.count], ["OUTCOME_UNKNOWN", "REQUEST_TIMED_OUT", [], 0]);
+  assert.deepEqual(
+    [outcomes[0], outcomes[1], requests(), outbox.count],
+    ["OUTCOME_UNKNOWN", "REQUEST_TIMED_OUT", [], 0],
+  );
 });
 
 test("a missing topic holds up no other, and fails after a while", () => {

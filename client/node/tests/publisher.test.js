@@ -8,13 +8,24 @@ const { scriptedConnection } = require("./fakes");
 const MESSAGE = { topic: "orders", value: "x" };
 const refusal = (code, message = "", data = {}) => ({ failure: { code: `ERROR_CODE_${code}`, message, ...data } });
 /** Writes each record at the offset of its sequence, unless that has a refusal. */
-const answers = (refusals = {}) => ({ correlationId, firstSequence, records }, broker) => {
-  const results = records.map((_, i) => ({ correlationId: i, partition: 0, offset: firstSequence + i, ...refusals[firstSequence + i] }));
-  broker.answer({ correlationId, results, failedCount: results.filter(({ failure }) => failure).length });
-};
+const answers =
+  (refusals = {}) =>
+  ({ correlationId, firstSequence, records }, broker) => {
+    const results = records.map((_, i) => ({
+      correlationId: i,
+      partition: 0,
+      offset: firstSequence + i,
+      ...refusals[firstSequence + i],
+    }));
+    broker.answer({ correlationId, results, failedCount: results.filter(({ failure }) => failure).length });
+  };
 const sent = (link) => link.requests.map(({ firstSequence, records }) => [firstSequence, records.length]);
 
-async function offsets(connection, count, { timeoutMs = 600_000, bufferBytes = 1 << 30, message = MESSAGE, retries = true } = {}) {
+async function offsets(
+  connection,
+  count,
+  { timeoutMs = 600_000, bufferBytes = 1 << 30, message = MESSAGE, retries = true } = {},
+) {
   const publisher = new Publisher(connection, timeoutMs, bufferBytes);
   if (!retries) connection.avoid = () => publisher.close(0);
   const all = Promise.allSettled(Array.from({ length: count }, () => publisher.publish(message)));
@@ -25,10 +36,20 @@ async function offsets(connection, count, { timeoutMs = 600_000, bufferBytes = 1
 test("the records of one turn share batches, up to the limits", async () => {
   const [small, large] = [scriptedConnection(answers()), scriptedConnection(answers())];
 
-  assert.deepEqual(await offsets(small, 2500), Array.from({ length: 2500 }, (_, i) => i + 1));
-  assert.deepEqual(sent(small.links[0]), [[1, 1000], [1001, 1000], [2001, 500]]);
+  assert.deepEqual(
+    await offsets(small, 2500),
+    Array.from({ length: 2500 }, (_, i) => i + 1),
+  );
+  assert.deepEqual(sent(small.links[0]), [
+    [1, 1000],
+    [1001, 1000],
+    [2001, 500],
+  ]);
   await offsets(large, 3, { message: { topic: "orders", value: Buffer.alloc(200 << 10) } });
-  assert.deepEqual(sent(large.links[0]), [[1, 2], [3, 1]]);
+  assert.deepEqual(sent(large.links[0]), [
+    [1, 2],
+    [3, 1],
+  ]);
 });
 
 test("unanswered batches are resent with their name and sequences", async () => {
@@ -38,8 +59,14 @@ test("unanswered batches are resent with their name and sequences", async () => 
   assert.equal((await offsets(connection, 2001)).at(-1), 2001);
   const [first, second] = connection.links;
   assert.ok(first.requests[0].producerName);
-  assert.deepEqual(sent(second), [[1001, 1000], [2001, 1]]);
-  assert.deepEqual(second.requests.map(({ producerName }) => producerName), [first.requests[0].producerName, ""]);
+  assert.deepEqual(sent(second), [
+    [1001, 1000],
+    [2001, 1],
+  ]);
+  assert.deepEqual(
+    second.requests.map(({ producerName }) => producerName),
+    [first.requests[0].producerName, ""],
+  );
   assert.deepEqual(connection.avoided, [first]);
 });
 
@@ -51,14 +78,19 @@ test("a retriable failure resends from that record on", async () => {
 });
 
 test("a refused record fails alone, without advice about streams", async () => {
-  const advice = "no topic; all records of orders from sequence 2 on have failed: send them again with another producer or stream";
+  const advice =
+    "no topic; all records of orders from sequence 2 on have failed: send them again with another producer or stream";
   const stop = refusal("UNKNOWN_TOPIC", advice, { reason: "no topic", remedy: "RESEND_RECORDS" });
 
   assert.deepEqual(await offsets(scriptedConnection(answers({ 2: stop })), 3), [1, "UNKNOWN_TOPIC: no topic", 3]);
 });
 
 test("records after a refusal take a new stream", async () => {
-  const publisher = new Publisher(scriptedConnection(answers({ 1: refusal("UNKNOWN_TOPIC") }), answers()), 600_000, 1 << 20);
+  const publisher = new Publisher(
+    scriptedConnection(answers({ 1: refusal("UNKNOWN_TOPIC") }), answers()),
+    600_000,
+    1 << 20,
+  );
 
   await assert.rejects(publisher.publish(MESSAGE), { code: "UNKNOWN_TOPIC" });
   assert.equal((await publisher.publish(MESSAGE)).offset, 2);
@@ -66,7 +98,8 @@ test("records after a refusal take a new stream", async () => {
 });
 
 test("a broker without batches gets single records", async () => {
-  const writesOne = ({ correlationId, sequence }, broker) => broker.answer({ correlationId, partition: 0, offset: sequence });
+  const writesOne = ({ correlationId, sequence }, broker) =>
+    broker.answer({ correlationId, partition: 0, offset: sequence });
   const connection = scriptedConnection((_, broker) => broker.die(status.UNIMPLEMENTED), writesOne);
 
   assert.deepEqual(await offsets(connection, 3), [1, 2, 3]);
@@ -82,13 +115,22 @@ test("a full buffer refuses further records at once", async () => {
 });
 
 test("a record that runs out of time may be written", async () => {
-  const [outcome] = await offsets(scriptedConnection((_, broker) => broker.die()), 1, { retries: false });
+  const [outcome] = await offsets(
+    scriptedConnection((_, broker) => broker.die()),
+    1,
+    { retries: false },
+  );
 
   assert.match(outcome, /^OUTCOME_UNKNOWN/);
 });
 
 test("a record whose stream is refused is not written", async () => {
-  const refused = (limit) => offsets(scriptedConnection((_, broker) => broker.refuse("full", { limit })), 1, { retries: false });
+  const refused = (limit) =>
+    offsets(
+      scriptedConnection((_, broker) => broker.refuse("full", { limit })),
+      1,
+      { retries: false },
+    );
 
   assert.match((await refused("publish-streams"))[0], /^BUSY/);
   assert.match((await refused("request-memory"))[0], /^OUTCOME_UNKNOWN/);
@@ -97,7 +139,10 @@ test("a record whose stream is refused is not written", async () => {
 test("process.exit() names the records that it may lose", () => {
   const program = `new (require("../dist/publisher").Publisher)({ warn: console.log }, 1000, 1000).publish(${JSON.stringify(MESSAGE)}); process.exit()`;
 
-  assert.match(execFileSync(process.execPath, ["-e", program], { cwd: __dirname, encoding: "utf8" }), /1 unacknowledged records may be lost/);
+  assert.match(
+    execFileSync(process.execPath, ["-e", program], { cwd: __dirname, encoding: "utf8" }),
+    /1 unacknowledged records may be lost/,
+  );
 });
 
 test("with the default timeout, sequences mark the name as temporary", async () => {
@@ -111,5 +156,12 @@ test("a record of a refused producer is not written, unless it was sent before",
   const [refused, other] = await offsets(scriptedConnection(refuses, answers()), 2, options);
   assert.match(refused, /^BUSY/);
   assert.equal(other, first + 1);
-  assert.deepEqual(await offsets(scriptedConnection((_, broker) => broker.die(), refuses, answers()), 1, options), [first]);
+  assert.deepEqual(
+    await offsets(
+      scriptedConnection((_, broker) => broker.die(), refuses, answers()),
+      1,
+      options,
+    ),
+    [first],
+  );
 });

@@ -26,7 +26,8 @@ test("files are read as Windows saves them", (context) => {
 async function probeByAddress(context, names) {
   const directory = mkdtempSync(join(tmpdir(), "lograft-security-"));
   context.after(() => rmSync(directory, { recursive: true }));
-  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=broker -keyout key -out cert -addext";
+  const request =
+    "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=broker -keyout key -out cert -addext";
   execFileSync("openssl", [...request.split(" "), `subjectAltName=${names}`], { cwd: directory, stdio: "pipe" });
   const [key, cert] = ["key", "cert"].map((name) => readFileSync(join(directory, name)));
 
@@ -51,5 +52,8 @@ test("an IP address is not sent as the server name, which newer versions of Node
 });
 
 test("the certificate must have the IP address", async (context) => {
-  await assert.rejects(probeByAddress(context, "IP:127.0.0.2,DNS:localhost,DNS:ip-address.invalid"), /IP: 127.0.0.1 is not in/);
+  await assert.rejects(
+    probeByAddress(context, "IP:127.0.0.2,DNS:localhost,DNS:ip-address.invalid"),
+    /IP: 127.0.0.1 is not in/,
+  );
 });

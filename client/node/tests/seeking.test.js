@@ -9,21 +9,28 @@ const { response, scriptedConnection } = require("./fakes");
 
 const PARTITION = { topic: "orders", partition: 0 };
 const at = (offset) => ({ ...PARTITION, offset });
-const records = (...offsets) => response({ records: offsets.map((offset) => ({ ...at(offset), headers: [] })), creditUsed: 77 });
+const records = (...offsets) =>
+  response({ records: offsets.map((offset) => ({ ...at(offset), headers: [] })), creditUsed: 77 });
 const ASSIGNED = response({ started: true, assigned: [at(0)] });
 const subscribe = (connection, options) => new Subscription(connection, ["orders"], options, () => {});
 const commits = ({ requests }) => requests.flatMap(({ commit }) => commit?.positions[0].offset ?? []);
 
 /** Assigns the partition, sends these responses, and answers commits and seeks. A seek is followed by one record. */
-const serves = (...responses) => ({ start, commit, seek }, broker) => {
-  if (start) [ASSIGNED, ...responses].forEach(broker.answer);
-  if (commit) broker.answer(response({ committed: commit.positions }));
-  if (seek) [response({ sought: seek.targets }), records(seek.targets[0].offset)].forEach(broker.answer);
-};
+const serves =
+  (...responses) =>
+  ({ start, commit, seek }, broker) => {
+    if (start) [ASSIGNED, ...responses].forEach(broker.answer);
+    if (commit) broker.answer(response({ committed: commit.positions }));
+    if (seek) [response({ sought: seek.targets }), records(seek.targets[0].offset)].forEach(broker.answer);
+  };
 
 function assigned() {
   const sent = [];
-  const reading = new Reading((request) => sent.push(request), true, () => {});
+  const reading = new Reading(
+    (request) => sent.push(request),
+    true,
+    () => {},
+  );
   reading.onResponse(ASSIGNED);
   return { sent, reading, offsets: () => reading.take(9).map(({ offset }) => offset) };
 }
@@ -33,7 +40,8 @@ test("records before the answer to the last seek are dropped, and their credit g
   reading.onResponse(records(0));
   reading.seek([at(5)]);
   reading.seek([at(9)]);
-  for (const each of [records(1), response({ sought: [at(5)] }), records(5), response({ sought: [at(9)] }), records(9)]) reading.onResponse(each);
+  for (const each of [records(1), response({ sought: [at(5)] }), records(5), response({ sought: [at(9)] }), records(9)])
+    reading.onResponse(each);
 
   assert.deepEqual(offsets(), [9]);
   assert.deepEqual(sent.slice(2), Array(3).fill({ creditBytes: 77 }));
@@ -72,7 +80,10 @@ test("a seek back to the current record does not commit it", async () => {
 });
 
 test("without a group, an unanswered seek goes to the next stream, and onAssign is not repeated", async () => {
-  const connection = scriptedConnection((request, broker) => (request.start ? broker.answer(ASSIGNED) : broker.die()), serves(records(0)));
+  const connection = scriptedConnection(
+    (request, broker) => (request.start ? broker.answer(ASSIGNED) : broker.die()),
+    serves(records(0)),
+  );
   let calls = 0;
   const orders = subscribe(connection, { onAssign: () => (calls++, orders.seek("orders", 0, 7)) });
 
@@ -101,13 +112,24 @@ test("callbacks run between records, and onRevoke can commit before the release"
   }
 
   assert.deepEqual(events, ["assign", 0, "revoke 1", "assign", 5, "lost", "assign", 1, "revoke 1"]);
-  assert.deepEqual(requests.filter((each) => each.commit || each.release).slice(0, 2).flatMap(Object.keys), ["commit", "release"]);
+  assert.deepEqual(
+    requests
+      .filter((each) => each.commit || each.release)
+      .slice(0, 2)
+      .flatMap(Object.keys),
+    ["commit", "release"],
+  );
   assert.deepEqual(commits(connection.links[1]), []);
 });
 
 test("a loop ends at the end, or when it is idle, and warnings are logged", async () => {
-  for (const [options, last] of [[{ untilEnd: true }, { atEnd: true }], [{ idleTimeoutMs: 200 }, {}]]) {
-    const connection = scriptedConnection(serves(response({ warning: "490 records were deleted" }), records(0, 1), response(last)));
+  for (const [options, last] of [
+    [{ untilEnd: true }, { atEnd: true }],
+    [{ idleTimeoutMs: 200 }, {}],
+  ]) {
+    const connection = scriptedConnection(
+      serves(response({ warning: "490 records were deleted" }), records(0, 1), response(last)),
+    );
     for await (const _ of subscribe(connection, { group: "billing", ...options }));
 
     assert.deepEqual([commits(connection.links[0]).at(-1), connection.warnings], [2, ["490 records were deleted"]]);
@@ -127,12 +149,22 @@ test("the records of a poll count as handled at the next poll, but not at close"
 
 test("the failure of a callback's own call reaches the application", async () => {
   const failure = new LograftError("REQUEST_TIMED_OUT", "a record was not acknowledged");
-  for (const [callback, event] of [["onAssign", {}], ["onRevoke", { revoked: [PARTITION] }], ["onLost", { lost: [PARTITION] }]]) {
+  for (const [callback, event] of [
+    ["onAssign", {}],
+    ["onRevoke", { revoked: [PARTITION] }],
+    ["onLost", { lost: [PARTITION] }],
+  ]) {
     const connection = scriptedConnection(serves(response(event)), serves(records(0)));
     let calls = 0;
-    const orders = subscribe(connection, { group: "billing", [callback]: () => calls++ === 0 && Promise.reject(failure) });
+    const orders = subscribe(connection, {
+      group: "billing",
+      [callback]: () => calls++ === 0 && Promise.reject(failure),
+    });
 
-    await assert.rejects(orders.poll(5_000).finally(() => orders.close()), (error) => error === failure);
+    await assert.rejects(
+      orders.poll(5_000).finally(() => orders.close()),
+      (error) => error === failure,
+    );
   }
 });
 
@@ -150,7 +182,9 @@ test("a member joins again if the stream fails during a callback's commit", asyn
 test("lost and revoked partitions cancel the end, until it is reported again", () => {
   for (const event of [{ lost: [PARTITION] }, { revoked: [PARTITION] }]) {
     const { reading } = assigned();
-    const ends = [{ atEnd: true }, event, { atEnd: true }].map((each) => (reading.onResponse(response(each)), reading.isAtEnd));
+    const ends = [{ atEnd: true }, event, { atEnd: true }].map(
+      (each) => (reading.onResponse(response(each)), reading.isAtEnd),
+    );
 
     assert.deepEqual(ends, [true, false, true]);
   }
@@ -158,7 +192,12 @@ test("lost and revoked partitions cancel the end, until it is reported again", (
 
 test("seeks and pauses of all partitions are refused before reading has begun", async () => {
   const orders = subscribe(scriptedConnection(serves(records(0))), {});
-  const calls = [() => orders.seekToBeginning(), () => orders.seekToEnd(), () => orders.seekToTime(5), () => orders.pause()];
+  const calls = [
+    () => orders.seekToBeginning(),
+    () => orders.seekToEnd(),
+    () => orders.seekToTime(5),
+    () => orders.pause(),
+  ];
   for (const call of calls) assert.throws(call, /onAssign/);
 
   const polled = orders.poll(5_000);

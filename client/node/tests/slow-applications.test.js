@@ -7,11 +7,19 @@ const { Connection, logService, metadataService } = require("../dist/connection"
 const { Subscription } = require("../dist/subscription");
 const { response, scriptedConnection, until } = require("./fakes");
 
-const backlog = (count, started = true) => (request, broker) => {
-  const records = Array.from({ length: count }, (_, offset) => ({ topic: "orders", partition: 0, offset, headers: [] }));
-  if (request.start) broker.answer(response({ started, records, creditUsed: 77 }));
-};
-const member = (connection, options) => new Subscription(connection, ["orders"], { group: "billing", ...options }, () => {});
+const backlog =
+  (count, started = true) =>
+  (request, broker) => {
+    const records = Array.from({ length: count }, (_, offset) => ({
+      topic: "orders",
+      partition: 0,
+      offset,
+      headers: [],
+    }));
+    if (request.start) broker.answer(response({ started, records, creditUsed: 77 }));
+  };
+const member = (connection, options) =>
+  new Subscription(connection, ["orders"], { group: "billing", ...options }, () => {});
 
 /** A gRPC server that answers the start of each stream with a record. */
 async function served(context, started) {
@@ -20,12 +28,30 @@ async function served(context, started) {
   const [headers, requests] = [[], []];
   const Subscribe = (call) => {
     headers.push(...call.metadata.get("lograft-heartbeats"));
-    call.on("data", (request) => (request.start ? call.write({ started, records: [{ topic: "orders" }] }) : requests.push(request)));
+    call.on("data", (request) =>
+      request.start ? call.write({ started, records: [{ topic: "orders" }] }) : requests.push(request),
+    );
   };
   const DescribeTopics = (_, answer) => answer(null, {});
-  server.addService({ Subscribe: logService.Subscribe, DescribeTopics: metadataService.DescribeTopics }, { Subscribe, DescribeTopics });
-  const port = await new Promise((resolve) => server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)));
-  return { headers, requests, connection: new Connection([`127.0.0.1:${port}`], () => undefined, "test", () => {}, false, 120) };
+  server.addService(
+    { Subscribe: logService.Subscribe, DescribeTopics: metadataService.DescribeTopics },
+    { Subscribe, DescribeTopics },
+  );
+  const port = await new Promise((resolve) =>
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)),
+  );
+  return {
+    headers,
+    requests,
+    connection: new Connection(
+      [`127.0.0.1:${port}`],
+      () => undefined,
+      "test",
+      () => {},
+      false,
+      120,
+    ),
+  };
 }
 
 function startedThreads(context) {
@@ -55,7 +81,10 @@ test("streams share one thread, which ends with the last of them", async (contex
   await until(() => threads[0].threadId === -1);
 });
 
-for (const [started, heartbeat] of [[true, undefined], [false, "1"]]) {
+for (const [started, heartbeat] of [
+  [true, undefined],
+  [false, "1"],
+]) {
   test(`without a group, heartbeats need no thread and are not promised, with ${started ? "a new" : "an old"} broker`, async (context) => {
     const { connection, headers, requests } = await served(context, started);
     const threads = startedThreads(context);
@@ -100,13 +129,19 @@ test("an old broker gets a release timeout of 30 seconds", async () => {
 
 test("an old broker never ignores an option", async () => {
   for (const options of [{ untilEnd: true }, { start: new Date(5) }, { maxPollIntervalMs: 5_000 }]) {
-    await assert.rejects(member(scriptedConnection(backlog(1, false)), options).batches().next(), { code: "UNSUPPORTED_VERSION" });
+    await assert.rejects(
+      member(scriptedConnection(backlog(1, false)), options)
+        .batches()
+        .next(),
+      { code: "UNSUPPORTED_VERSION" },
+    );
   }
 });
 
 test("an old broker, which has no limit, satisfies a long poll interval", async () => {
   for (const maxPollIntervalMs of [300_000, 900_000]) {
-    for await (const _ of member(scriptedConnection(backlog(1, false), backlog(1, false)), { maxPollIntervalMs })) break;
+    for await (const _ of member(scriptedConnection(backlog(1, false), backlog(1, false)), { maxPollIntervalMs }))
+      break;
   }
 });
 
@@ -180,10 +215,22 @@ test("a transaction ends before it has too many records or bytes", async (contex
   const many = await transformed(7, () => Array(4_000).fill({ topic: "lines", value: "x" }));
   const large = await transformed(7, () => [{ topic: "lines", value: Buffer.alloc(3 << 20) }]);
 
-  assert.deepEqual([many.sizes, large.sizes], [[4_000, 8_000, 8_000, 8_000], [1, 2, 2, 2]]);
+  assert.deepEqual(
+    [many.sizes, large.sizes],
+    [
+      [4_000, 8_000, 8_000, 8_000],
+      [1, 2, 2, 2],
+    ],
+  );
 });
 
 test("the results of one record that fit no transaction are named", async () => {
-  await assert.rejects(transformed(1, () => Array(10_001).fill({ topic: "lines", value: "x" })), /10001 results for the one record orders-0@0/);
-  await assert.rejects(transformed(1, () => [{ topic: "lines", value: Buffer.alloc(16 << 20) }]), { code: "RECORD_TOO_LARGE" });
+  await assert.rejects(
+    transformed(1, () => Array(10_001).fill({ topic: "lines", value: "x" })),
+    /10001 results for the one record orders-0@0/,
+  );
+  await assert.rejects(
+    transformed(1, () => [{ topic: "lines", value: Buffer.alloc(16 << 20) }]),
+    { code: "RECORD_TOO_LARGE" },
+  );
 });

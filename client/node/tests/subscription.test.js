@@ -11,13 +11,21 @@ const PARTITION = { topic: "orders", partition: 0 };
 const at = (offset) => ({ ...PARTITION, offset });
 const commit = (offset) => ({ commit: { positions: [at(offset)] } });
 const records = (offsets, partition = 0) =>
-  response({ records: offsets.map((offset) => ({ ...at(offset), partition, headers: [] })), creditUsed: 77, started: true });
+  response({
+    records: offsets.map((offset) => ({ ...at(offset), partition, headers: [] })),
+    creditUsed: 77,
+    started: true,
+  });
 const sends = (answer) => (request, broker) => request.start && broker.answer(answer);
 const diesAtTheCredit = (request, broker) => (request.start ? broker.answer(records([0, 1])) : broker.die());
 
 function inGroup() {
   const sent = [];
-  const reading = new Reading((request) => sent.push(request), true, () => {});
+  const reading = new Reading(
+    (request) => sent.push(request),
+    true,
+    () => {},
+  );
   return { sent, reading };
 }
 
@@ -51,13 +59,22 @@ test("a batch joins neither large responses nor two memberships", () => {
 
   const taken = [0, 1, 2].map(() => [reading.take(9).length, reading.membership]);
 
-  assert.deepEqual(taken, [[1, "1:a"], [1, "1:a"], [1, "2:a"]]);
+  assert.deepEqual(taken, [
+    [1, "1:a"],
+    [1, "1:a"],
+    [1, "2:a"],
+  ]);
 });
 
 test("the window grows only for a fast application that has to wait", () => {
   const windowMib = (msForAMib, isBuffered) => {
     let mib = 1;
-    const reading = new Reading(({ creditBytes }) => (mib += (creditBytes >> 20) - 1), false, () => {}, new GrowingCredit());
+    const reading = new Reading(
+      ({ creditBytes }) => (mib += (creditBytes >> 20) - 1),
+      false,
+      () => {},
+      new GrowingCredit(),
+    );
     for (let step = 0; step < 100; step++) {
       reading.onResponse({ ...records([step]), creditUsed: 1 << 20 });
       reading.take(1, step * msForAMib);
@@ -203,12 +220,17 @@ async function resumedAfter(topic) {
 }
 
 test("without a group, a position is not used in a recreated topic", async () => {
-  await assert.rejects(resumedAfter({ ...described("orders", 1), topicId: Buffer.from("another") }), /UNKNOWN_TOPIC.*recreated/);
+  await assert.rejects(
+    resumedAfter({ ...described("orders", 1), topicId: Buffer.from("another") }),
+    /UNKNOWN_TOPIC.*recreated/,
+  );
 });
 
 test("without a group, the next stream names the first id of a topic that was missing meanwhile", async () => {
   const connection = scriptedConnection(diesAtTheCredit, sends(records([2])));
-  connection.links[1].call = async () => ({ topics: [{ name: "orders", failure: { code: "ERROR_CODE_UNKNOWN_TOPIC" } }] });
+  connection.links[1].call = async () => ({
+    topics: [{ name: "orders", failure: { code: "ERROR_CODE_UNKNOWN_TOPIC" } }],
+  });
 
   for await (const { offset } of new Subscription(connection, ["orders"], {}, () => {})) if (offset === 2) break;
 

@@ -31,10 +31,20 @@ const parentOf = (span) => span.parentSpanContext?.spanId;
 const idOf = (span) => span.spanContext().spanId;
 const headerOf = (span) => `traceparent=00-${span.spanContext().traceId}-${idOf(span)}-01`;
 const headersOf = ({ record }) => (record.headers ?? []).map(({ key, value }) => `${key}=${value}`);
-const stored = (offset, value = Buffer.from(PARENT)) => ({ topic: "orders", partition: 0, offset, headers: [{ key: "traceparent", value }] });
-const inRequest = (work) => trace.getTracer("shop").startActiveSpan("request", async (span) => [await work(), span].at(-1));
+const stored = (offset, value = Buffer.from(PARENT)) => ({
+  topic: "orders",
+  partition: 0,
+  offset,
+  headers: [{ key: "traceparent", value }],
+});
+const inRequest = (work) =>
+  trace.getTracer("shop").startActiveSpan("request", async (span) => [await work(), span].at(-1));
 const writes = ({ correlationId, records }, broker) =>
-  broker.answer({ correlationId, failedCount: 0, results: records.map((_, offset) => ({ correlationId: offset, partition: 0, offset })) });
+  broker.answer({
+    correlationId,
+    failedCount: 0,
+    results: records.map((_, offset) => ({ correlationId: offset, partition: 0, offset })),
+  });
 
 /** Runs the work with a cluster whose one broker follows the script. Returns that broker's requests. */
 async function using(script, work, more = {}) {
@@ -52,10 +62,16 @@ test("a send replaces an earlier context in a copy of the headers, and links to 
   const headers = Object.freeze({ shop: "north", TraceParent: PARENT, tracestate: "old=1" });
   let request;
 
-  const [{ records }] = await using(writes, async (cluster) => (request = await inRequest(() => cluster.publish({ ...ORDER, headers }))));
+  const [{ records }] = await using(
+    writes,
+    async (cluster) => (request = await inRequest(() => cluster.publish({ ...ORDER, headers }))),
+  );
 
   const [send] = named("send orders");
-  assert.deepEqual([send.kind, parentOf(send), send.links.map((link) => link.context.spanId)], [SpanKind.PRODUCER, idOf(request), [SENDER]]);
+  assert.deepEqual(
+    [send.kind, parentOf(send), send.links.map((link) => link.context.spanId)],
+    [SpanKind.PRODUCER, idOf(request), [SENDER]],
+  );
   assert.deepEqual(headersOf(records[0]), ["shop=north", headerOf(send)]);
 });
 
@@ -67,14 +83,21 @@ test("outside of a span a record continues its own trace", async () => {
 
 test("a record that is refused, at once or by the broker, fails its span", async () => {
   const refuses = ({ correlationId }, broker) =>
-    broker.answer({ correlationId, failedCount: 1, results: [{ correlationId: 0, failure: { code: "ERROR_CODE_INVALID_REQUEST", message: "planted" } }] });
+    broker.answer({
+      correlationId,
+      failedCount: 1,
+      results: [{ correlationId: 0, failure: { code: "ERROR_CODE_INVALID_REQUEST", message: "planted" } }],
+    });
 
   await using(refuses, async (cluster) => {
     await assert.rejects(cluster.publish({ ...ORDER, value: Buffer.alloc(16 << 20) }), /RECORD_TOO_LARGE/);
     await assert.rejects(cluster.publish(ORDER), /planted/);
   });
 
-  assert.deepEqual(ended.map(({ status }) => status.code), [SpanStatusCode.ERROR, SpanStatusCode.ERROR]);
+  assert.deepEqual(
+    ended.map(({ status }) => status.code),
+    [SpanStatusCode.ERROR, SpanStatusCode.ERROR],
+  );
 });
 
 test("a named producer and a transaction have a span for each record", async () => {
@@ -83,7 +106,9 @@ test("a named producer and a transaction have a span for each record", async () 
   let records;
   await using(writes, (cluster, link) => {
     link.probe = async () => {};
-    link.call = async (_, request) => ({ records: (records = request.records).map((_, offset) => ({ partition: 0, offset })) });
+    link.call = async (_, request) => ({
+      records: (records = request.records).map((_, offset) => ({ partition: 0, offset })),
+    });
     return cluster.transact("id", [ORDER, ORDER]);
   });
 
@@ -112,13 +137,27 @@ test("each attempt of a queue's handler is a child of the send", async () => {
   );
 
   const spans = named("process orders");
-  assert.deepEqual(spans.map((span) => [parentOf(span), span.status.code]), [[SENDER, SpanStatusCode.ERROR], [SENDER, SpanStatusCode.UNSET]]);
+  assert.deepEqual(
+    spans.map((span) => [parentOf(span), span.status.code]),
+    [
+      [SENDER, SpanStatusCode.ERROR],
+      [SENDER, SpanStatusCode.UNSET],
+    ],
+  );
   assert.deepEqual(active, spans.map(idOf));
-  assert.deepEqual(requests.flatMap(({ settle = [] }) => settle.map(({ action }) => action)), ["WORK_ACTION_RETRY", "WORK_ACTION_ACK"]);
+  assert.deepEqual(
+    requests.flatMap(({ settle = [] }) => settle.map(({ action }) => action)),
+    ["WORK_ACTION_RETRY", "WORK_ACTION_ACK"],
+  );
 });
 
 test("in a loop, a record without a readable context begins a trace that links to the loop's span", async () => {
-  const records = [stored(0), stored(1, null), stored(2, Buffer.from([0, 255])), stored(3, Buffer.from(PARENT.slice(1)))];
+  const records = [
+    stored(0),
+    stored(1, null),
+    stored(2, Buffer.from([0, 255])),
+    stored(3, Buffer.from(PARENT.slice(1))),
+  ];
   const sends = (request, broker) => request.start && broker.answer(response({ records, started: true }));
   let loop;
 
@@ -130,11 +169,15 @@ test("in a loop, a record without a readable context begins a trace that links t
   });
 
   assert.deepEqual(named("process orders").map(parentOf), [SENDER, undefined, undefined, undefined]);
-  assert.deepEqual(named("process orders").map(({ links }) => links[0].context.spanId), Array(4).fill(idOf(loop)));
+  assert.deepEqual(
+    named("process orders").map(({ links }) => links[0].context.spanId),
+    Array(4).fill(idOf(loop)),
+  );
 });
 
 test("the results of transform are children of their record, and end with their transaction", async () => {
-  const sends = (request, broker) => request.start && broker.answer(response({ records: [stored(0), stored(1)], started: true }));
+  const sends = (request, broker) =>
+    request.start && broker.answer(response({ records: [stored(0), stored(1)], started: true }));
   const written = [];
 
   await using(sends, async (cluster, link) => {
@@ -144,17 +187,28 @@ test("the results of transform are children of their record, and end with their 
       return {};
     };
     const orders = cluster.subscribe("orders", { group: "billing" });
-    await assert.rejects(orders.transform("billing-1", () => [{ topic: "invoices", value: "x" }]), /planted/);
+    await assert.rejects(
+      orders.transform("billing-1", () => [{ topic: "invoices", value: "x" }]),
+      /planted/,
+    );
   });
 
   const invoices = named("send invoices");
   assert.deepEqual(invoices.map(parentOf), named("process orders").map(idOf));
-  assert.deepEqual(invoices.map(({ status }) => status.code), [SpanStatusCode.UNSET, SpanStatusCode.ERROR]);
+  assert.deepEqual(
+    invoices.map(({ status }) => status.code),
+    [SpanStatusCode.UNSET, SpanStatusCode.ERROR],
+  );
   assert.deepEqual(written.flatMap(headersOf), invoices.map(headerOf));
 });
 
 test("a failure of OpenTelemetry fails no record, and is warned of once", async (t) => {
-  for (const [owner, method] of [[processor, "onStart"], [processor, "onEnd"], [propagator, "inject"], [propagator, "extract"]]) {
+  for (const [owner, method] of [
+    [processor, "onStart"],
+    [processor, "onEnd"],
+    [propagator, "inject"],
+    [propagator, "extract"],
+  ]) {
     const planted = t.mock.method(owner, method, () => assert.fail("planted"));
     const warnings = [];
     const work = async (cluster) => {
@@ -182,7 +236,8 @@ test("nothing is traced without the API, or without a provider", (t) => {
   const program = `require("../dist");
     const tracer = require("../dist/tracing").tracerOf({ tracing: true, warn: console.log });
     console.log(tracer, Object.keys(require.cache).some((file) => file.includes("@opentelemetry")));`;
-  const run = (NODE_PATH) => execFileSync(process.execPath, ["-e", program], { cwd: __dirname, env: { NODE_PATH }, encoding: "utf8" });
+  const run = (NODE_PATH) =>
+    execFileSync(process.execPath, ["-e", program], { cwd: __dirname, env: { NODE_PATH }, encoding: "utf8" });
 
   assert.equal(run(onlyGrpc), "undefined false\n");
   assert.equal(run(process.env.NODE_PATH), "undefined true\n");

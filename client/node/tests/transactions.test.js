@@ -34,13 +34,17 @@ test("a transaction that wrote nothing is repeated", async () => {
 });
 
 test("without a group, an unknown outcome is not repeated", async () => {
-  await assert.rejects(scripted("UNAVAILABLE", WRITTEN).transactions.write("id", MESSAGES), { code: "OUTCOME_UNKNOWN" });
+  await assert.rejects(scripted("UNAVAILABLE", WRITTEN).transactions.write("id", MESSAGES), {
+    code: "OUTCOME_UNKNOWN",
+  });
 });
 
 test("with a group, an unknown outcome is repeated under its number", async () => {
   const { numbers, transactions } = scripted("UNAVAILABLE", { duplicate: true }, WRITTEN);
 
-  assert.deepEqual(await transactions.write("id", MESSAGES, "calls"), [{ topic: "ledger", partition: -1, offset: null }]);
+  assert.deepEqual(await transactions.write("id", MESSAGES, "calls"), [
+    { topic: "ledger", partition: -1, offset: null },
+  ]);
   await transactions.write("id", MESSAGES, "calls");
   assert.deepEqual(numbers, [42, 42, 43]);
 });
@@ -53,5 +57,7 @@ test("a first attempt is never taken for written because its number is used", as
 });
 
 test("a refusal after an unknown outcome leaves it unknown", async () => {
-  await assert.rejects(scripted("UNAVAILABLE", "UNKNOWN_TOPIC").transactions.write("id", MESSAGES, "calls"), { code: "OUTCOME_UNKNOWN" });
+  await assert.rejects(scripted("UNAVAILABLE", "UNKNOWN_TOPIC").transactions.write("id", MESSAGES, "calls"), {
+    code: "OUTCOME_UNKNOWN",
+  });
 });

@@ -32,7 +32,12 @@ test("a generator is refused and costs no attempt", async () => {
 });
 
 test("a pause that is no number is the queue's own, with a warning", async () => {
-  const numbers = [[1500.2, 1500, 0], ["1500", 1500, 0], [-1, 0, 0], [undefined, undefined, 0]];
+  const numbers = [
+    [1500.2, 1500, 0],
+    ["1500", 1500, 0],
+    [-1, 0, 0],
+    [undefined, undefined, 0],
+  ];
   const others = [NaN, null, "30s", "", Infinity].map((after) => [after, undefined, 1]);
   for (const [after, pauseMs, warningCount] of [...numbers, ...others]) {
     const { settled, warnings, ended } = work(() => Promise.reject(new Retry("busy", after)));
@@ -48,7 +53,10 @@ test("whatever a handler throws is retried, also a value without a text", async 
   for (const thrown of [Object.create(null), withoutText, numbered, Symbol("down"), undefined]) {
     const { settled, ended } = work(() => Promise.reject(thrown));
     await ended;
-    assert.deepEqual(settled.map(({ action }) => action), ["WORK_ACTION_RETRY"]);
+    assert.deepEqual(
+      settled.map(({ action }) => action),
+      ["WORK_ACTION_RETRY"],
+    );
   }
 });
 
@@ -65,7 +73,10 @@ test("after a broken stream, free slots take records while a long handler still 
   const [first, second] = connection.links;
   const worker = new Worker(connection, "billing", [], () => {});
   let endLongJob;
-  const ended = worker.process(({ record }) => record.offset === 0 && new Promise((resolve) => (endLongJob = resolve)), { concurrency: 3 });
+  const ended = worker.process(
+    ({ record }) => record.offset === 0 && new Promise((resolve) => (endLongJob = resolve)),
+    { concurrency: 3 },
+  );
   try {
     await until(() => endLongJob);
     first.broker.die();
@@ -79,11 +90,23 @@ test("after a broken stream, free slots take records while a long handler still 
     await ended;
   }
 
-  assert.deepEqual(second.requests.map(({ credit, settle }) => [credit, settle?.length]), [[2, undefined], [1, 1], [1, undefined]]);
+  assert.deepEqual(
+    second.requests.map(({ credit, settle }) => [credit, settle?.length]),
+    [
+      [2, undefined],
+      [1, 1],
+      [1, undefined],
+    ],
+  );
 });
 
 test("times may have fractions", () => {
-  const { timestampMs, deliverAtMs } = toWire({ topic: "t", value: "a", timestampMs: 5.7, deliverAtMs: 1e12 + 0.2 }).record;
+  const { timestampMs, deliverAtMs } = toWire({
+    topic: "t",
+    value: "a",
+    timestampMs: 5.7,
+    deliverAtMs: 1e12 + 0.2,
+  }).record;
   assert.deepEqual([timestampMs, deliverAtMs], [5, 1e12 + 1]);
   assert.throws(() => toWire({ topic: "t", value: "a", timestampMs: NaN }), TypeError);
 });
@@ -102,13 +125,17 @@ test("a stream on its own thread promises heartbeats, and passes on responses an
       Work(call) {
         promises.push(...call.metadata.get("lograft-heartbeats"));
         call.on("data", ({ credit }) =>
-          credit < 0 ? call.emit("error", { code: status.UNAUTHENTICATED, details: "who?" }) : call.write({ lost: [credit] }),
+          credit < 0
+            ? call.emit("error", { code: status.UNAUTHENTICATED, details: "who?" })
+            : call.write({ lost: [credit] }),
         );
         call.on("end", () => call.end());
       },
     },
   );
-  const port = await new Promise((resolve) => server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)));
+  const port = await new Promise((resolve) =>
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)),
+  );
   const link = new Link(`127.0.0.1:${port}`, undefined, "test");
   context.after(() => link.close());
   const answers = async (credit) => {

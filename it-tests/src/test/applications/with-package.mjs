@@ -26,7 +26,10 @@ async function handle(value, write) {
   if (fault === "THROW" && isFirst(job)) throw new Error("the database is down");
   if (fault === "HANG" && isFirst(job)) while (!existsSync("released")) await sleep(100);
   if (Number(workMs) > 0) await sleep(Number(workMs));
-  const results = Array.from({ length: Number(count) }, (_, number) => ({ topic: `${name}-out`, value: `${job}/${number}` }));
+  const results = Array.from({ length: Number(count) }, (_, number) => ({
+    topic: `${name}-out`,
+    value: `${job}/${number}`,
+  }));
   for (const result of write ? results : []) await write(result);
   writeSync(1, `done ${job}\n`);
   return results;
@@ -37,9 +40,12 @@ const write = (result) => cluster.publish(result);
 process.on("SIGTERM", () => cluster.close());
 try {
   if (role === "QUEUE") {
-    await cluster.queue(name, name).process(async ({ record }) => void (await handle(record.value, write)), { concurrency: 8 });
+    await cluster
+      .queue(name, name)
+      .process(async ({ record }) => void (await handle(record.value, write)), { concurrency: 8 });
   } else if (role === "GROUP") {
-    for await (const record of cluster.subscribe(name, { group: name, maxPollIntervalMs })) await handle(record.value, write);
+    for await (const record of cluster.subscribe(name, { group: name, maxPollIntervalMs }))
+      await handle(record.value, write);
   } else {
     await cluster.subscribe(name, { group: name, maxPollIntervalMs }).transform(instance, ({ value }) => handle(value));
   }

@@ -7,7 +7,11 @@ import { connect } from "@lograft/client";
 
 let warned = new AbortController();
 const onWarning = (message) => (message.includes("has no leader; waiting") ? warned.abort() : console.log(message));
-const cluster = await connect({ brokers: process.env.LOGRAFT_BOOTSTRAP?.split(",")[0], publishTimeoutMs: 280_000, onWarning });
+const cluster = await connect({
+  brokers: process.env.LOGRAFT_BOOTSTRAP?.split(",")[0],
+  publishTimeoutMs: 280_000,
+  onWarning,
+});
 await cluster.admin.createTopic("js-logs", { partitions: 3, replicas: 1 });
 await cluster.admin.createTopic("js-orders", { partitions: 1, replicas: 3 });
 await cluster.admin.createQueue("js-workers", "js-logs");
@@ -21,7 +25,8 @@ for (let number = 0; number < 30; number++) {
   await cluster.publishAll([{ topic: "js-orders", value: "x" }]);
 }
 assert.ok(written < 30);
-for await (const record of cluster.subscribe("js-logs", { signal: warned.signal })) assert.equal(`${record.value}`, "x");
+for await (const record of cluster.subscribe("js-logs", { signal: warned.signal }))
+  assert.equal(`${record.value}`, "x");
 const worker = cluster.queue("js-workers");
 warned = new AbortController();
 warned.signal.onabort = () => worker.stop();
@@ -29,7 +34,9 @@ await worker.process(() => {});
 writeFileSync("served", "");
 
 await Promise.all(logs);
-const [first, second, third, ...added] = (await cluster.admin.describeTopic("js-logs")).partitions.map((each) => each.endOffset ?? 0);
+const [first, second, third, ...added] = (await cluster.admin.describeTopic("js-logs")).partitions.map(
+  (each) => each.endOffset ?? 0,
+);
 assert.deepEqual([first + second + third, added], [30, [0, 0]]);
 await cluster.close();
 console.log("passed");

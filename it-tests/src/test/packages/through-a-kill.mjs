@@ -33,13 +33,36 @@ await Promise.all([
   assert.rejects(cluster.publishAll([{ topic: "node-missing", value: "x" }]), { code: "UNKNOWN_TOPIC" }),
   assert.rejects(cluster.publish({ topic: "node-odd", value: Buffer.alloc(2 << 20) }), { code: "RECORD_TOO_LARGE" }),
 ]);
-await cluster.publish({ topic: "node-odd", value: null, key: "", headers: [["a", null], ["a", "é"]], timestampMs: 5 });
-assert.deepEqual(await first(cluster.subscribe("node-odd")), {
-  topic: "node-odd", partition: 0, offset: 0, key: Buffer.alloc(0), value: null,
-  headers: [["a", null], ["a", Buffer.from("é")]], timestampMs: 5,
+await cluster.publish({
+  topic: "node-odd",
+  value: null,
+  key: "",
+  headers: [
+    ["a", null],
+    ["a", "é"],
+  ],
+  timestampMs: 5,
 });
-const written = await cluster.transact("node-once", ["a", "b"].map((value) => ({ topic: "node-odd", value })));
-assert.deepEqual(written.map((at) => at.offset), [1, 2]);
+assert.deepEqual(await first(cluster.subscribe("node-odd")), {
+  topic: "node-odd",
+  partition: 0,
+  offset: 0,
+  key: Buffer.alloc(0),
+  value: null,
+  headers: [
+    ["a", null],
+    ["a", Buffer.from("é")],
+  ],
+  timestampMs: 5,
+});
+const written = await cluster.transact(
+  "node-once",
+  ["a", "b"].map((value) => ({ topic: "node-odd", value })),
+);
+assert.deepEqual(
+  written.map((at) => at.offset),
+  [1, 2],
+);
 
 // The record at which the loop ends comes again, unless it is committed.
 assert.equal((await first(cluster.subscribe("node-odd", { group: "node-steps" }))).offset, 0);

@@ -13,12 +13,18 @@ await assert.rejects(admin.describeTopic("js-app"), { code: "UNKNOWN_TOPIC" });
 assert.equal(await admin.createTopic("js-app", { partitions: 2, configs: { "retention.ms": 86_400_000 } }), true);
 assert.equal(await admin.createTopic("js-app", { ifAbsent: true }), false);
 await assert.rejects(admin.createTopic("js-app"), { code: "TOPIC_ALREADY_EXISTS", message: /ifAbsent: true/ });
-await assert.rejects(cluster.publish({ topic: "js-missing", value: "x" }), ({ message }) => !message.includes("stream"));
+await assert.rejects(
+  cluster.publish({ topic: "js-missing", value: "x" }),
+  ({ message }) => !message.includes("stream"),
+);
 
 const all = Array.from({ length: COUNT }, (_, number) => number);
 await cluster.publishAll(all.map((number) => ({ topic: "js-app", value: String(number), partition: 0 })));
 const topic = await admin.describeTopic("js-app");
-assert.deepEqual([topic.partitions.map((each) => each.endOffset), topic.configs["retention.ms"]], [[COUNT, 0], "86400000"]);
+assert.deepEqual(
+  [topic.partitions.map((each) => each.endOffset), topic.configs["retention.ms"]],
+  [[COUNT, 0], "86400000"],
+);
 
 await assert.rejects(admin.describeGroup("js-app-read"), { code: "UNKNOWN_GROUP" });
 const numbers = [];
@@ -30,9 +36,16 @@ for await (const record of records) {
   records.stop();
 }
 assert.deepEqual(numbers, all);
-const outcomes = await Promise.allSettled([0, -1, 0].map((partition) => cluster.publish({ topic: "js-app", value: "late", partition })));
-assert.deepEqual(outcomes.map(({ value, reason }) => value?.offset ?? reason.code), [COUNT, "INVALID_REQUEST", COUNT + 1]);
-assert.deepEqual((await admin.describeGroup("js-app-read")).offsets, [{ topic: "js-app", partition: 0, committed: COUNT, lag: 2 }]);
+const outcomes = await Promise.allSettled(
+  [0, -1, 0].map((partition) => cluster.publish({ topic: "js-app", value: "late", partition })),
+);
+assert.deepEqual(
+  outcomes.map(({ value, reason }) => value?.offset ?? reason.code),
+  [COUNT, "INVALID_REQUEST", COUNT + 1],
+);
+assert.deepEqual((await admin.describeGroup("js-app-read")).offsets, [
+  { topic: "js-app", partition: 0, committed: COUNT, lag: 2 },
+]);
 
 await admin.createTopic("js-jobs", { partitions: 1 });
 assert.equal(await admin.createQueue("js-queue", "js-jobs", { "share.order": "key" }), true);
@@ -42,7 +55,8 @@ await cluster.publishAll(["good", "bad"].map((value) => ({ topic: "js-jobs", val
 const worker = cluster.queue("js-queue");
 const working = worker.process(async ({ record }) => {
   if (`${record.value}` === "bad") throw new Reject("bad");
-  for (const value of ["a", "b"]) await cluster.transact("js-app", [{ topic: "js-app", value }], { group: "js-app-calls" });
+  for (const value of ["a", "b"])
+    await cluster.transact("js-app", [{ topic: "js-app", value }], { group: "js-app-calls" });
 });
 let queue;
 do {
@@ -64,11 +78,19 @@ assert.deepEqual(different.sort(), ["errors.deadletterqueue.topic.name", "share.
 // A named producer writes each sequence once, also after a restart of its process.
 await admin.createTopic("js-rows", { partitions: 1 });
 const START_MS = Date.now() - 60_000;
-const rows = Array.from({ length: 10 }, (_, i) => ({ topic: "js-rows", value: String(i), timestampMs: START_MS + 1000 * i + 0.5, sequence: 2 * i + 1 }));
+const rows = Array.from({ length: 10 }, (_, i) => ({
+  topic: "js-rows",
+  value: String(i),
+  timestampMs: START_MS + 1000 * i + 0.5,
+  sequence: 2 * i + 1,
+}));
 for (const isRepeat of [false, true]) {
   const relay = cluster.namedProducer("js-relay");
   const written = await Promise.all(rows.map((row) => relay.publish(row)));
-  assert.deepEqual(written.map(({ duplicate }) => duplicate), Array(10).fill(isRepeat));
+  assert.deepEqual(
+    written.map(({ duplicate }) => duplicate),
+    Array(10).fill(isRepeat),
+  );
   await relay.close();
 }
 assert.deepEqual(await cluster.lastSequences("js-relay", "js-rows"), [19]);
@@ -78,7 +100,10 @@ async function offsetsOf(subscription, onRecord = () => {}) {
   for await (const { offset } of subscription) await onRecord(offsets.push(offset));
   return offsets;
 }
-assert.deepEqual(await offsetsOf(cluster.subscribe(["js-rows"], { start: new Date(START_MS + 7000), untilEnd: true })), [7, 8, 9]);
+assert.deepEqual(
+  await offsetsOf(cluster.subscribe(["js-rows"], { start: new Date(START_MS + 7000), untilEnd: true })),
+  [7, 8, 9],
+);
 assert.deepEqual(await offsetsOf(cluster.subscribe("js-rows", { start: "latest", idleTimeoutMs: 500 })), []);
 
 const events = [];
@@ -89,7 +114,12 @@ const seeking = cluster.subscribe("js-rows", {
   onAssign: ([{ topic, partition }]) => seeking.seek(topic, partition, 4),
   onRevoke: async (partitions) => events.push(partitions, await seeking.commit()),
 });
-const moves = [() => seeking.seekToBeginning(), () => seeking.seekToTime(START_MS + 8000), () => {}, () => seeking.seekToEnd()];
+const moves = [
+  () => seeking.seekToBeginning(),
+  () => seeking.seekToTime(START_MS + 8000),
+  () => {},
+  () => seeking.seekToEnd(),
+];
 assert.deepEqual(await offsetsOf(seeking, (count) => moves[count - 1]()), [4, 0, 8, 9]);
 assert.deepEqual(events, [[{ topic: "js-rows", partition: 0 }], undefined]);
 
