@@ -59,7 +59,7 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   }: ConnectOptions = typeof options === "string" ? { brokers: options } : options;
   const addresses = (typeof brokers === "string" ? brokers.split(",") : brokers).map((each) => each.trim());
   if (addresses.length === 0 || !addresses.every((each) => ADDRESS.test(each))) {
-    throw new LograftError("INVALID_CONFIG", `the brokers '${brokers}' are not HOST:PORT,…`);
+    throw new LograftError("INVALID_CONFIG", `the brokers '${String(brokers)}' are not HOST:PORT,…`);
   }
   if (!/^[ -~]*$/.test(clientId)) {
     throw new LograftError("INVALID_CONFIG", `the client id '${clientId}' is not printable ASCII`);

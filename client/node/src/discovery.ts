@@ -72,7 +72,7 @@ export async function learnBrokers(connection: Connection): Promise<void> {
     () => addresses.splice(randomInt(addresses.length), 1)[0],
   );
   const found = await Promise.all(
-    chosen.map((address) => (address === asked ? cluster : describe(connection, address))),
+    chosen.map(async (address) => (address === asked ? cluster : describe(connection, address))),
   );
   const learned = chosen.filter((_, i) => found[i]?.clusterId === cluster.clusterId);
   connection.prefer(learned.length > 0 ? learned : [asked]);

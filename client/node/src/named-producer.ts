@@ -36,11 +36,11 @@ export class NamedProducer {
   readonly #retries: Retries;
   readonly #onEnd: () => void;
   readonly #topics = new Map<string, { partitionCount: number; describedAt: number }>();
-  #sending?: Promise<void>;
+  #isSending = false;
   #link?: Link;
   #lastOutcome: Promise<unknown> = Promise.resolve();
   /** The first failure of a record since the last flush. */
-  #unreported?: unknown;
+  #unreported?: Error;
   #wake = () => {};
   #isClosed = false;
 
@@ -79,14 +79,14 @@ export class NamedProducer {
           reject: failed,
         };
         if (this.#outbox.add(queued)) {
-          this.#sending ??= this.#sendAll();
+          if (!this.#isSending) void this.#sendAll();
           this.#wake();
         } else {
-          reject(this.#outbox.refusal);
+          reject(this.#outbox.refusal ?? new LograftError("BUSY", "the buffer is full"));
           written(undefined);
         }
       });
-      const fail = (error: unknown) => {
+      const fail = (error: Error) => {
         this.#unreported ??= error;
         reject(error);
       };
@@ -140,6 +140,7 @@ export class NamedProducer {
   }
 
   async #sendAll(): Promise<void> {
+    this.#isSending = true;
     const warnOfExit = () => {
       const { count } = this.#outbox;
       if (count > 0)
@@ -162,7 +163,7 @@ export class NamedProducer {
     } while (this.#outbox.count > 0);
     process.off("exit", warnOfExit);
     clearInterval(deadlines);
-    this.#sending = undefined;
+    this.#isSending = false;
   }
 
   /** Sends records at one broker until it is idle. Returns the failure that came before that, if any. */

@@ -42,7 +42,7 @@ function relay(
     Object.fromEntries(
       Object.entries(security).map(([name, value]) => [name, value instanceof Uint8Array ? bufferOf(value) : value]),
     );
-  const link = new Link(address, credentials as typeof security, clientId, useProxy, clusterId, sessionTimeoutMs);
+  const link = new Link(address, credentials, clientId, useProxy, clusterId, sessionTimeoutMs);
   link.promiseHeartbeats();
   const call = link.duplex({ path, requestSerialize: same, responseDeserialize: same });
   let heartbeat = heartbeatOf(path);

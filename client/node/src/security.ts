@@ -41,7 +41,7 @@ export function readDirectory(directory: string): Security {
       key: read(`${own}.key`),
     };
   } catch (error) {
-    throw new LograftError("INVALID_CONFIG", `${directory} is not a usable security directory: ${error}`);
+    throw new LograftError("INVALID_CONFIG", `${directory} is not a usable security directory: ${String(error)}`);
   }
 }
 
@@ -58,7 +58,7 @@ export function tlsOf({ ca, key, certificate }: Security, address: string): [Cha
     });
     return [tls, isIP(host) ? { "grpc.ssl_target_name_override": "ip-address.invalid" } : {}];
   } catch (error) {
-    throw new LograftError("INVALID_CONFIG", `the certificates are unusable: ${error}`);
+    throw new LograftError("INVALID_CONFIG", `the certificates are unusable: ${String(error)}`);
   }
 }
 

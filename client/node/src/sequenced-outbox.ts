@@ -24,8 +24,8 @@ export interface Sequenced {
   record: PublishOneRequest;
   size: number;
   at: number;
-  resolve(published: SequencedPublished): void;
-  reject(error: unknown): void;
+  resolve: (published: SequencedPublished) => void;
+  reject: (error: Error) => void;
 }
 
 /** Records go out in the order of their sequences, and the broker answers in that order. */

@@ -68,7 +68,8 @@ export class SubscribeStream {
         reading.onCommitted(response.committed);
       }
     }
-    if (reading.commitFailure) throw reading.commitFailure;
+    const failure = reading.commitFailure as LograftError | undefined;
+    if (failure) throw failure;
   }
 
   /** Commits what was handled, and waits until the broker has ended the membership. */

@@ -165,7 +165,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
   /** Continues at the first record at or after a time, or at the end if there is none. A number is milliseconds since 1970. */
   seekToTime(time: Date | number, partitions: readonly TopicPartition[] = this.#allPartitions()): void {
     const timestampMs = Math.floor(Number(time));
-    if (!Number.isSafeInteger(timestampMs) || timestampMs < 0) throw new RangeError(`${time} is no time since 1970`);
+    if (!Number.isSafeInteger(timestampMs) || timestampMs < 0)
+      throw new RangeError(`${String(time)} is no time since 1970`);
     this.#seek(partitions, { timestampMs });
   }
 

@@ -3,9 +3,9 @@
 import { LograftError } from "./errors";
 
 /** The defaults of the options of the same names. */
-export const DEFAULT_TIMEOUTS = Object.freeze({
-  sessionTimeoutMs: 30_000 as number,
-  maxPollIntervalMs: 300_000 as number,
+export const DEFAULT_TIMEOUTS: Readonly<{ sessionTimeoutMs: number; maxPollIntervalMs: number }> = Object.freeze({
+  sessionTimeoutMs: 30_000,
+  maxPollIntervalMs: 300_000,
 });
 
 const TIMER_MS_MAX = 2 ** 31 - 1;

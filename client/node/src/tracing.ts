@@ -36,7 +36,8 @@ export function tracerOf(connection: Connection): Tracer | undefined {
 
 function load({ warn }: Connection): Api | null {
   try {
-    return require("@opentelemetry/api");
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- The dependency is optional.
+    return require("@opentelemetry/api") as Api;
   } catch (error) {
     const isAbsent = (error as NodeJS.ErrnoException).code === "MODULE_NOT_FOUND";
     if (!isAbsent) warn(`nothing is traced, because OpenTelemetry's API does not load: ${String(error)}`);

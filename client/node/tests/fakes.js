@@ -23,7 +23,7 @@ exports.scriptedConnection = (...scripts) => {
     };
     call.write = (request) => {
       requests.push(request);
-      setImmediate(script, request, broker);
+      setImmediate(() => script(request, broker));
     };
     call.end = () => setImmediate(() => call.emit("end") && call.emit("status", { code: status.OK }));
     const stream = () => new QueuedStream(call, "broker:7400");

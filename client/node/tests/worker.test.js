@@ -51,6 +51,7 @@ test("whatever a handler throws is retried, also a value without a text", async 
   const withoutText = { toString: () => assert.fail("no text") };
   const numbered = Object.assign(new Retry("busy"), { message: 7 });
   for (const thrown of [Object.create(null), withoutText, numbered, Symbol("down"), undefined]) {
+    // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A handler may throw anything.
     const { settled, ended } = work(() => Promise.reject(thrown));
     await ended;
     assert.deepEqual(

@@ -95,7 +95,7 @@ for (const isRepeat of [false, true]) {
 }
 assert.deepEqual(await cluster.lastSequences("js-relay", "js-rows"), [19]);
 
-async function offsetsOf(subscription, onRecord = () => {}) {
+async function offsetsOf(subscription, onRecord = async () => {}) {
   const offsets = [];
   for await (const { offset } of subscription) await onRecord(offsets.push(offset));
   return offsets;
