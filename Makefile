@@ -80,6 +80,7 @@ install-test:
 
 fmt:
 	$(MVN) -Pchecks spotless:apply
+	config/checks/python --fix
 
 check:
 	bin/test --gate lint unit

@@ -44,7 +44,6 @@ missing_packages() {
   type -P shellcheck > /dev/null || echo shellcheck
   examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
     || echo python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
-  type -P mypy > /dev/null || echo mypy
   examples/python-with grpc setuptools wheel pip > /dev/null || echo python3-pip python3-setuptools python3-wheel
   examples/python-with confluent_kafka kafka > /dev/null || echo python3-confluent-kafka python3-kafka
   examples/python-with kafka gssapi > /dev/null || echo python3-gssapi

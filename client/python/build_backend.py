@@ -55,7 +55,7 @@ def assemble(protoc, directory):
 
 
 def _dynamic_fields(stage):
-    version = re.search(r"(?m)^  <version>(.*)</version>$", _read(_ROOT / "pom.xml"))[1].replace("-SNAPSHOT", ".dev0")
+    version = re.findall(r"(?m)^  <version>(.*)</version>$", _read(_ROOT / "pom.xml"))[0].replace("-SNAPSHOT", ".dev0")
     # Newer releases of protoc name the runtime that their code needs.
     runtime = re.search(r"(?m)^# Protobuf Python Version: ([0-9.]+)", _read(stage / "lograft/v1/common_pb2.py"))
     return f'version = "{version}"\ndependencies = ["grpcio>=1.51", "protobuf>={runtime[1] if runtime else "4.21"}"]'

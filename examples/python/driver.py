@@ -3,20 +3,23 @@
 Commands: open ID METHOD ADDRESS, send ID JSON, end ID, cancel ID, call ID METHOD ADDRESS JSON.
 Answers: message ID JSON, status ID CODE DETAILS TEXT.
 """
+
 import base64
 import queue
 import sys
 import threading
+from typing import Any
 
 import grpc
 from google.protobuf import json_format
+
 from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc
 
 OPTIONS = [("grpc.max_receive_message_length", 64 << 20), ("grpc.max_send_message_length", 64 << 20)]
 TIMEOUT_SECONDS = 120
 lock = threading.Lock()
-calls = {}
+calls: dict[str, Any] = {}
 
 
 def say(*words):
@@ -55,7 +58,7 @@ def read(call_id, answers):
 
 
 def open_stream(call_id, method, address):
-    requests: "queue.SimpleQueue[log.SubscribeRequest | None]" = queue.SimpleQueue()
+    requests: queue.SimpleQueue[log.SubscribeRequest | None] = queue.SimpleQueue()
     answers = getattr(stub_at(address), method)(iter(requests.get, None), timeout=TIMEOUT_SECONDS)
     calls[call_id] = (method, requests, answers)
     threading.Thread(target=read, args=(call_id, answers), daemon=True).start()

@@ -1,11 +1,13 @@
 """Publishes keyed records to a topic, and consumes them in a group.
 
-    python3 example.py HOST:PORT TOPIC GROUP
+python3 example.py HOST:PORT TOPIC GROUP
 """
+
 import queue
 import sys
 
 import grpc
+
 from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc
 
@@ -29,10 +31,16 @@ def publish(stub, topic):
 
 
 def consume(stub, topic, group):
-    requests: "queue.SimpleQueue[log.SubscribeRequest | None]" = queue.SimpleQueue()
-    send = lambda **message: requests.put(log.SubscribeRequest(**message))
-    send(start=log.SubscribeRequest.Start(
-        topics=[topic], group=group, credit_bytes=CREDIT_BYTES, max_poll_interval_ms=MAX_POLL_INTERVAL_MS, warnings=True))
+    requests: queue.SimpleQueue[log.SubscribeRequest | None] = queue.SimpleQueue()
+
+    def send(**message):
+        requests.put(log.SubscribeRequest(**message))
+
+    send(
+        start=log.SubscribeRequest.Start(
+            topics=[topic], group=group, credit_bytes=CREDIT_BYTES, max_poll_interval_ms=MAX_POLL_INTERVAL_MS, warnings=True
+        )
+    )
     read = 0
     for answer in stub.Subscribe(iter(requests.get, None)):
         if answer.warning:
@@ -44,8 +52,7 @@ def consume(stub, topic, group):
         if answer.records:
             ends = {record.partition: record.offset + 1 for record in answer.records}
             positions = [
-                log.SubscribeRequest.Position(topic=topic, partition=partition, offset=end)
-                for partition, end in ends.items()
+                log.SubscribeRequest.Position(topic=topic, partition=partition, offset=end) for partition, end in ends.items()
             ]
             send(commit=log.SubscribeRequest.Commit(positions=positions))
             send(credit_bytes=answer.credit_used)

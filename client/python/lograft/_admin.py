@@ -59,9 +59,7 @@ class Admin:
 
         :param if_absent: an existing topic stays as it is, and does not raise TOPIC_ALREADY_EXISTS.
         """
-        topic = admin_pb2.NewTopic(
-            name=name, partition_count=partitions, replication_factor=replicas, configs=_as_text(configs)
-        )
+        topic = admin_pb2.NewTopic(name=name, partition_count=partitions, replication_factor=replicas, configs=_as_text(configs))
         return self._retried(lambda link: _create_topic(link, topic, if_absent))
 
     def describe_topic(self, name: str) -> TopicDescription:
@@ -364,7 +362,7 @@ def _command(
         for topic, partition in places[start : start + _COMMAND_PARTITIONS_MAX]:
             request.partitions.add(topic_id=topic.topic_id, partition=partition)
         reports += link.call("QueueService/CommandQueue", request, queue_pb2.CommandQueueResponse, _CALL_TIMEOUT).reports
-    return [(topic.name, partition, report) for (topic, partition), report in zip(places, reports)]
+    return [(topic.name, partition, report) for (topic, partition), report in zip(places, reports, strict=True)]
 
 
 def _lag(offset: int, partition: metadata_pb2.PartitionDescription) -> int:

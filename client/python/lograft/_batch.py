@@ -4,13 +4,13 @@ import functools
 import threading
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future
-from typing import TYPE_CHECKING, Union
+from typing import TYPE_CHECKING
 
 from ._errors import LograftError
 from ._records import Partition, Published
 from .v1 import log_service_pb2 as log
 
-Outcome = Union[log.PublishResponse, LograftError]
+Outcome = log.PublishResponse | LograftError
 
 BATCH_RECORDS = 1_000
 BATCH_BYTES = 512 << 10

@@ -3,7 +3,6 @@
 import queue
 import threading
 from collections.abc import Callable, Iterator
-from typing import Union
 
 from ._batch import BATCH_RECORDS
 from ._connection import Link
@@ -11,7 +10,7 @@ from ._errors import LograftError, refuses_stream
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
-Event = Union[log.PublishBatchResponse, metadata_pb2.DescribeTopicsResponse, LograftError]
+Event = log.PublishBatchResponse | metadata_pb2.DescribeTopicsResponse | LograftError
 Call = Callable[[Link, Iterator[log.PublishBatchRequest]], Iterator[log.PublishBatchResponse]]
 
 _LOOKUP_TIMEOUT = 20.0

@@ -82,7 +82,7 @@ class Publisher:
 
     def is_caller(self) -> bool:
         """True in a future's callback, and in a signal handler that has interrupted a call. Others cannot publish then."""
-        return threading.current_thread() is self._thread or bool(getattr(self._lock, "_is_owned")())
+        return threading.current_thread() is self._thread or bool(self._lock._is_owned())  # type: ignore[attr-defined]
 
     def has_room(self) -> bool:
         return self._outbox.has_room()

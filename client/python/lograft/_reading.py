@@ -35,6 +35,9 @@ class Callbacks:
     on_lost: Callback = ignore
 
 
+NO_CALLBACKS = Callbacks()
+
+
 @dataclass
 class _Delivery:
     records: deque[log.LogRecord]
@@ -50,7 +53,7 @@ class Reading:
         send: Callable[[log.SubscribeRequest], None],
         has_group: bool,
         credit: GrowingCredit | None = None,
-        callbacks: Callbacks = Callbacks(),
+        callbacks: Callbacks = NO_CALLBACKS,
         *,
         commits_start: bool = False,
     ) -> None:

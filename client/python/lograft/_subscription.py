@@ -11,7 +11,7 @@ from . import _process
 from ._connection import LOG, PROBE_TIMEOUT, Connection, Link, Retries
 from ._credit import GrowingCredit
 from ._errors import LograftError
-from ._reading import FENCED, MISSING, Callbacks, Reading, to_positions
+from ._reading import FENCED, MISSING, NO_CALLBACKS, Callbacks, Reading, to_positions
 from ._records import Message, Partition, Record, epoch_ms
 from ._subscribe_stream import TICK, SubscribeStream
 from ._timeouts import DEFAULT_TIMEOUTS, Pace
@@ -42,7 +42,7 @@ class Subscription:
         start: log.SubscribeRequest.Start,
         *,
         grows: bool = False,
-        callbacks: Callbacks = Callbacks(),
+        callbacks: Callbacks = NO_CALLBACKS,
         idle_timeout: float | None = None,
         extends_interval: bool = False,
     ) -> None:

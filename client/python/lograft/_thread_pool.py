@@ -24,7 +24,7 @@ class ThreadPool:
         self._threads: list[threading.Thread] = []
         self._idle = threading.Semaphore(0)
         self._calls: _Calls = queue.SimpleQueue()
-        weakref.finalize(self, self._calls.put, None).atexit = False
+        weakref.finalize(self, self._calls.put, None).atexit = False  # type: ignore[misc]
 
     def submit(self, call: Callable[[], _T]) -> Future[_T]:
         if not self._idle.acquire(blocking=False) and len(self._threads) < self._size:

@@ -87,4 +87,4 @@ def _seconds_until(deadline: float) -> float:
 def _places(request: log.TransactRequest, response: log.TransactResponse) -> list[Published]:
     if response.duplicate:
         return [Published(sent.topic, sent.partition if sent.HasField("partition") else -1, None) for sent in request.records]
-    return [Published(sent.topic, at.partition, at.offset) for sent, at in zip(request.records, response.records)]
+    return [Published(sent.topic, at.partition, at.offset) for sent, at in zip(request.records, response.records, strict=True)]

@@ -500,9 +500,7 @@ class Worker:
         on_loop = _on_this_loop(handler)
         # The loop's own executor is too small to lend threads for good.
         thread = ThreadPool(1, "lograft-queue", daemon=True)
-        work = asyncio.wrap_future(
-            thread.submit(lambda: self._blocking.process(on_loop, concurrency=concurrency, renew=renew))
-        )
+        work = asyncio.wrap_future(thread.submit(lambda: self._blocking.process(on_loop, concurrency=concurrency, renew=renew)))
         thread.finish()
         try:
             await asyncio.shield(work)

@@ -8,11 +8,12 @@ import time
 import unittest
 
 from fakes import ScriptedConnection
-from lograft import Cluster, aio
-from lograft.v1 import log_service_pb2 as log
 from test_liveness import ASSIGNED, STARTED, WAIT, serves
 from test_publisher import answers
 from test_subscription import records
+
+from lograft import Cluster, aio
+from lograft.v1 import log_service_pb2 as log
 
 ORDERS = serves(STARTED, ASSIGNED, records(0, 1))
 

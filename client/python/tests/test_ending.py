@@ -9,9 +9,10 @@ import unittest
 from unittest import mock
 
 from fakes import ScriptedConnection
+from test_publisher import answers, refusal
+
 from lograft import Cluster, LograftError, Worker, aio
 from lograft.v1 import log_service_pb2 as log
-from test_publisher import answers, refusal
 
 
 class EndingTest(unittest.IsolatedAsyncioTestCase):

@@ -3,6 +3,7 @@ import unittest
 from types import SimpleNamespace
 
 import grpc
+
 from lograft._errors import of_call, refuses_producer, refuses_stream
 
 

@@ -6,10 +6,11 @@ import unittest
 from unittest import mock
 
 from fakes import ScriptedConnection, death
+from test_subscription import PARTITION, records
+
 from lograft import Cluster, LograftError, Worker
 from lograft._timeouts import Pace
 from lograft.v1 import log_service_pb2 as log
-from test_subscription import PARTITION, records
 
 WAIT = 5.0
 STARTED = log.SubscribeResponse(started=True)
@@ -25,7 +26,7 @@ def serves(*responses, on_request=lambda request: ()):
         for request in requests:
             if request.HasField("commit"):
                 positions = request.commit.positions
-                yield log.SubscribeResponse(committed=[dict(topic=at.topic, partition=at.partition) for at in positions])
+                yield log.SubscribeResponse(committed=[{"topic": at.topic, "partition": at.partition} for at in positions])
             yield from on_request(request) or ()
 
     return script

@@ -1,6 +1,7 @@
 import unittest
 
 from fakes import described
+
 from lograft import LograftError, Published
 from lograft._named_outbox import NamedOutbox
 from lograft._outbox import Queued

@@ -3,6 +3,7 @@ import threading
 import unittest
 
 from fakes import described
+
 from lograft._outbox import Outbox, Queued
 from lograft._partitioner import murmur2
 from lograft._records import encode
@@ -101,7 +102,7 @@ class OutboxTest(unittest.TestCase):
             with self.subTest(seed=seed):
                 self.setUp()
                 logs = self.simulate(random.Random(seed))
-                self.assertEqual(sorted(sum(logs, [])), list(range(1, self.count + 1)))
+                self.assertEqual(sorted(number for each in logs for number in each), list(range(1, self.count + 1)))
                 self.assertEqual(logs, [sorted(each) for each in logs])
                 self.assertEqual(self.outbox.count, 0)
 

@@ -6,11 +6,12 @@ import time
 import unittest
 
 from fakes import ScriptedConnection, death
+from test_liveness import ASSIGNED, STARTED, WAIT, SubscribingTest, serves
+from test_subscription import PARTITION, records
+
 from lograft import Cluster, LograftError, aio
 from lograft._reading import Callbacks, Reading
 from lograft.v1 import log_service_pb2 as log
-from test_liveness import ASSIGNED, STARTED, WAIT, SubscribingTest, serves
-from test_subscription import PARTITION, records
 
 ORDERS = ("orders", 0)
 AT_END = log.SubscribeResponse(at_end=True)

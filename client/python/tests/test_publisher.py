@@ -6,6 +6,7 @@ import unittest
 from unittest import mock
 
 from fakes import ScriptedConnection, death
+
 from lograft._errors import LograftError
 from lograft._publisher import Publisher
 from lograft._records import Message, as_bytes, encode, frame, to_wire

@@ -2,6 +2,7 @@ import unittest
 from unittest import mock
 
 from fakes import ScriptedConnection, death, described
+
 from lograft._credit import GrowingCredit
 from lograft._errors import LograftError
 from lograft._reading import Reading
@@ -156,7 +157,7 @@ class SubscriptionTest(unittest.TestCase):
         connection = ScriptedConnection(dies_at_the_credit, sends(records(2)))
         first, missing = described("orders", 1), described("orders", failure={"code": "ERROR_CODE_UNKNOWN_TOPIC"})
         first.topic_id = b"first"
-        for link, topic in zip(connection.links, [first, missing]):
+        for link, topic in zip(connection.links, [first, missing], strict=True):
             link.call = lambda method, request, response, timeout, topic=topic: response(topics=[topic])
         alone = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"]))
 

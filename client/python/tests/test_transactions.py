@@ -2,6 +2,7 @@ import unittest
 from unittest import mock
 
 import fakes  # noqa: F401  It silences the warnings.
+
 from lograft import LograftError, Message, Published
 from lograft._transactions import Transactions
 from lograft.v1 import log_service_pb2 as log

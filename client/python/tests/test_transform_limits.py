@@ -1,9 +1,10 @@
 import unittest
 
 from fakes import ScriptedConnection
+from test_subscription import records, sends
+
 from lograft import LograftError, Message, Subscription
 from lograft.v1 import log_service_pb2 as log
-from test_subscription import records, sends
 
 
 class TransformLimitsTest(unittest.TestCase):

@@ -79,7 +79,7 @@ class WorkerTest(unittest.TestCase):
         for handler in (plain, asynchronous):
             self.assertRaisesRegex(TypeError, "generator", self.work, handler)
             self.assertEqual(self.actions(), [])
-            self.assertRaisesRegex(TypeError, "generator", self.work, lambda delivery: handler(delivery))
+            self.assertRaisesRegex(TypeError, "generator", self.work, lambda delivery, inner=handler: inner(delivery))
             self.assertEqual(self.actions(), ["UNTRIED"])
 
     def test_an_exit_in_a_coroutine_ends_the_worker(self):

@@ -19,6 +19,7 @@ from lograft.v1 import log_service_pb2 as log
 
 SENDER = 0xB7AD6B7169203331
 PARENT = f"00-0af7651916cd43dd8448eb211c80319c-{SENDER:x}-01"
+ENCODED_PARENT = PARENT.encode()
 
 EXPORTER = InMemorySpanExporter()
 PROCESSOR = SimpleSpanProcessor(EXPORTER)
@@ -51,7 +52,7 @@ def headers_of(*requests):
     return [f"{header.key}={header.value.decode()}" for request in requests for header in request.record.headers]
 
 
-def stored(offset, parent=PARENT.encode()):
+def stored(offset, parent=ENCODED_PARENT):
     headers = [log.Header(key="traceparent", value=parent), log.Header(key="baggage", value=b"shop=north")]
     return log.LogRecord(topic="orders", offset=offset, headers=headers)
 

@@ -1,4 +1,5 @@
 """The handler of the Python applications. The class Job of the suite describes the records and the printed lines."""
+
 import os
 import time
 from pathlib import Path

@@ -2,6 +2,7 @@
 
 The suite saves the loops beside this file. Only their names and their timeouts are replaced.
 """
+
 import os
 import queue
 import re
@@ -11,6 +12,7 @@ from pathlib import Path
 
 import grpc
 import handler
+
 from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc as services
 
@@ -31,8 +33,15 @@ for pattern, scale in {
     r"(?<=max_poll_interval_ms=)\d+": lambda ms: round(ms / handler.POLL_INTERVAL_FACTOR),
 }.items():
     source = re.sub(pattern, lambda number, scale=scale: str(scale(int(number[0]))), source)
-exec(source, {
-    "log": log, "queue": queue, "stub": stub, "sys": sys, "threading": threading,
-    "handle": lambda record: handler.handle(record.value, write),
-    "invoice_lines": lambda record: handler.handle(record.value),
-})
+exec(
+    source,
+    {
+        "log": log,
+        "queue": queue,
+        "stub": stub,
+        "sys": sys,
+        "threading": threading,
+        "handle": lambda record: handler.handle(record.value, write),
+        "invoice_lines": lambda record: handler.handle(record.value),
+    },
+)

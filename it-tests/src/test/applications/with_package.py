@@ -1,9 +1,11 @@
 """An application of the suite, written with the Python package: with_package.py ROLE NAME INSTANCE"""
+
 import signal
 import sys
 
-import lograft
 from handler import LIVENESS_SECONDS_MIN, POLL_INTERVAL_FACTOR, TIME_FACTOR, handle
+
+import lograft
 
 role, name, instance = sys.argv[1:]
 session_timeout = max(LIVENESS_SECONDS_MIN, lograft.DEFAULT_TIMEOUTS["session_timeout"] / TIME_FACTOR)
@@ -22,4 +24,5 @@ with lograft.connect(session_timeout=session_timeout) as cluster:
             handle(record.value, write)
     else:
         cluster.subscribe(name, group=name, max_poll_interval=max_poll_interval).transform(
-            instance, lambda record: [lograft.Message(f"{name}-out", result) for result in handle(record.value)])
+            instance, lambda record: [lograft.Message(f"{name}-out", result) for result in handle(record.value)]
+        )

@@ -215,7 +215,16 @@ async def administers(cluster):
 
 async def main():
     async with await lograft.aio.connect(client_id="fraud") as cluster:
-        for step in writes_in_order, reads_in_a_group, works_on_a_queue, transforms, moves_around, rebalances, relays, administers:
+        for step in (
+            writes_in_order,
+            reads_in_a_group,
+            works_on_a_queue,
+            transforms,
+            moves_around,
+            rebalances,
+            relays,
+            administers,
+        ):
             await step(cluster)
     print("passed")
 

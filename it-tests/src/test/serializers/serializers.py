@@ -19,7 +19,7 @@ action, bootstrap, url, descriptors = sys.argv[1:]
 registry = SchemaRegistryClient({"url": url})
 types = message_factory.GetMessages(descriptor_pb2.FileDescriptorSet.FromString(Path(descriptors).read_bytes()).file)
 Order = types["shop.Order"]
-Line = message_factory.GetMessageClass(Order.DESCRIPTOR.nested_types_by_name["Line"])
+Line = message_factory.GetMessageClass(Order.DESCRIPTOR.nested_types_by_name["Line"])  # type: ignore[arg-type]
 
 
 def write() -> None:

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import grpc
+
 from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc as services
 

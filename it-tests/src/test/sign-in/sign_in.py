@@ -1,4 +1,5 @@
 """Writes a record for each way that Python signs in. Arguments: gRPC address, Kafka address, the user's files, token."""
+
 import base64
 import pathlib
 import sys
@@ -6,6 +7,7 @@ import sys
 import confluent_kafka
 import grpc
 import kafka
+
 from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc
 

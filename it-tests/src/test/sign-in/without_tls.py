@@ -2,6 +2,7 @@
 
 The user's Kerberos ticket is in the cache already.
 """
+
 import sys
 
 import confluent_kafka

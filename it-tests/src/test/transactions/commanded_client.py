@@ -2,6 +2,7 @@
 
 CommandedClient.java describes the commands and their answers.
 """
+
 import sys
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
@@ -21,23 +22,27 @@ class Client:
     def __init__(self, bootstrap, group):
         # The default backoff of ten seconds would keep the client away from a broker that has long returned.
         self.shared = {"bootstrap.servers": bootstrap, "reconnect.backoff.max.ms": 1000}
-        self.consumer = Consumer({
-            **self.shared,
-            "group.id": group,
-            "isolation.level": "read_committed",
-            "enable.auto.commit": False,
-            "auto.offset.reset": "error",
-        })
+        self.consumer = Consumer(
+            {
+                **self.shared,
+                "group.id": group,
+                "isolation.level": "read_committed",
+                "enable.auto.commit": False,
+                "auto.offset.reset": "error",
+            }
+        )
         self.producer = None
         self.assigned = []
         self.delivered = []
 
     def init(self, transactional_id, timeout_ms):
-        self.producer = Producer({
-            **self.shared,
-            "transactional.id": transactional_id,
-            "transaction.timeout.ms": int(timeout_ms),
-        })
+        self.producer = Producer(
+            {
+                **self.shared,
+                "transactional.id": transactional_id,
+                "transaction.timeout.ms": int(timeout_ms),
+            }
+        )
         self.producer.init_transactions(CALL_TIMEOUT_S)
 
     def begin(self):
