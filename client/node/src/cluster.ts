@@ -2,7 +2,7 @@ import { Admin, retried } from "./admin";
 import { Connection, logService, PROBE_TIMEOUT_MS } from "./connection";
 import { findBroker, followBrokers } from "./discovery";
 import { LograftError } from "./errors";
-import { isInHandler } from "./handler-scope";
+import { isInHandler, tracked } from "./handler-scope";
 import { NamedProducer } from "./named-producer";
 import { Publisher } from "./publisher";
 import type { Message, Published } from "./records";
@@ -101,14 +101,18 @@ export class Cluster {
    * and retries write none twice. Fails with BUSY while the queued records take `publishBufferBytes`.
    */
   publish(message: Message): Promise<Published> {
-    return this.#publisher.publish(message);
+    return tracked(this.#publisher.publish(message));
   }
 
   /**
    * Writes any number of records, and takes no more from the source while 10,000 records or 32 MiB are waiting. At the
    * first failure it stops taking records, waits for those that it has, and throws.
    */
-  async publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
+  publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
+    return tracked(this.#publishAll(messages));
+  }
+
+  async #publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
     const failures: unknown[] = [];
     let [added, written] = [0, 0];
     const outcome = { resolve: () => written++, reject: (error: unknown) => failures.push(error) };
@@ -171,13 +175,13 @@ export class Cluster {
     messages: Iterable<Message>,
     options: { group?: string } = {},
   ): Promise<Published[]> {
-    return this.#transactions.write(transactionalId, messages, options.group);
+    return tracked(this.#transactions.write(transactionalId, messages, options.group));
   }
 
   /**
    * Stops the subscriptions and workers, lets their running handlers finish, and then waits for the queued records.
    *
-   * Those handlers can publish until they end. Called from a queue's handler, from transform or from the body of a
+   * Those handlers can publish until they end. Called from a handler, from transform or from the body of a
    * loop, it waits only for the queued records. Without a timeout, it waits for the current record of a loop for at most 10 seconds.
    *
    * @param options.timeoutMs after this time it waits for no handler, and the records that are not acknowledged fail.
@@ -188,7 +192,8 @@ export class Cluster {
     const handlers = [...this.#workers].flatMap((worker) => worker.drain());
     const loops: Array<Promise<void>> = [];
     for (const subscription of this.#subscriptions) {
-      if (subscription.use) (subscription.use === "transform" ? handlers : loops).push(subscription.drain());
+      if (subscription.use)
+        (["transform", "process"].includes(subscription.use) ? handlers : loops).push(subscription.drain());
       else subscription.stop();
     }
     const closed = this.#closeAfter([...handlers, ...loops], deadline);

@@ -1,5 +1,6 @@
 // Turns the failures of brokers and of gRPC into one error.
 
+import { inspect, types } from "node:util";
 import { type StatusObject, status } from "@grpc/grpc-js";
 import { legacyLimit, readErrorInfo } from "./error-info";
 
@@ -89,6 +90,16 @@ export function ofCall(ended: StatusObject, address: string): LograftError {
   if (!info) return new LograftError(CODES_OF_GRPC[ended.code] ?? "UNAVAILABLE", `${address}: ${ended.details}`);
   const { reason, remedy, limit, ...details } = info.metadata;
   return ofFailure({ code: info.code, message: ended.details, reason, remedy, limit, details });
+}
+
+/** A handler may throw anything, also a value that cannot be turned into a string. */
+export function textOf(thrown: unknown): string {
+  try {
+    return String(thrown);
+  } catch {
+    // Node.js reads the getters of an error, but not those of other objects.
+    return types.isNativeError(thrown) ? "an error without a text" : inspect(thrown, { customInspect: false });
+  }
 }
 
 /** Passes a LograftError through, and throws anything else, which is no failure of the cluster. */

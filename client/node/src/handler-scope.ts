@@ -1,81 +1,98 @@
-// Tells whether the calling code is part of a handler or of a loop's body, which must not wait for its own end.
+// Tells which handlers the calling code is part of. Their records wait for its sends, and it must not wait for their end.
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { types } from "node:util";
+import { HandlerSends, type SendsEnded } from "./handler-sends";
 
-/** A handler, or the body of a loop for one record. Timers that a body has set keep its mark after it is over. */
-interface Mark {
-  isOver: boolean;
-  outer?: Mark;
-}
+/**
+ * What a mark stands for.
+ *
+ * - "handler": a handler, or the body of a loop for one record.
+ * - "callback": a rebalance callback, which has no record that could wait for its sends.
+ * - "poll": the code after a poll. That may be all the rest of the program, so `close()` does not take it for a handler.
+ */
+type Kind = "handler" | "callback" | "poll";
 
-const scope = new AsyncLocalStorage<Mark>();
+export const NO_GENERATOR = "the handler is a generator, whose body would not run; use a function or an async function";
+
+const scope = new AsyncLocalStorage<readonly Mark[]>();
 let users = 0;
 
-export async function runAsHandler<Result>(handler: () => Result): Promise<Awaited<Result>> {
+/** One run of the application's code. Timers that it has set keep the mark after it is over. */
+export class Mark {
+  isActive = true;
+  sends?: HandlerSends;
+
+  constructor(readonly kind: Kind = "handler") {}
+
+  async run<Result>(code: () => Result): Promise<Awaited<Result>> {
+    users++;
+    try {
+      return await scope.run([this], code);
+    } finally {
+      this.end();
+      release();
+    }
+  }
+
+  end(): void {
+    this.isActive = false;
+  }
+
+  /** The end of the sends since the last call, or undefined if there is nothing to wait for. */
+  takeSends(): SendsEnded | undefined {
+    const { sends } = this;
+    this.sends = undefined;
+    return sends?.ended();
+  }
+}
+
+/** Marks code that the package does not call itself: the bodies of one loop, or the code after each poll. */
+export class CallerScope {
+  #isUsed = false;
+
+  /** Marks the rest of the calling async function. The marks of enclosing loops and handlers stay. */
+  enter(mark: Mark): void {
+    if (!this.#isUsed) users++;
+    this.#isUsed = true;
+    scope.enterWith([...activeMarks().filter((outer) => outer !== mark), mark]);
+  }
+
+  end(): void {
+    if (this.#isUsed) release();
+    this.#isUsed = false;
+  }
+}
+
+/** Keeps the scope enabled between the runs of a handler, because enabling it for each record is slow. */
+export async function withScope(work: () => Promise<void>): Promise<void> {
   users++;
   try {
-    return await scope.run({ isOver: false }, handler);
+    await work();
   } finally {
     release();
   }
 }
 
-/** Marks the bodies of one `for await` loop. */
-export class LoopScope {
-  #mark?: Mark;
-
-  /**
-   * Makes the generator's results mark the code that reads their value. A loop does that in its own async context. Its first
-   * call of `next` would be too early, because that still shares the context with the caller of the loop's function.
-   */
-  attach<Item>(items: AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
-    const next = items.next.bind(items);
-    const marking = (result: IteratorResult<Item, void>) =>
-      result.done ? result : new MarkingResult(result.value, this);
-    items.next = () => {
-      if (this.#mark) this.#mark.isOver = true;
-      return next().then(marking);
-    };
-    return items;
-  }
-
-  enterBody(): void {
-    if (this.#mark) this.#mark.isOver = true;
-    else users++;
-    this.#mark = { isOver: false, outer: currentMark() };
-    scope.enterWith(this.#mark);
-  }
-
-  end(): void {
-    if (!this.#mark) return;
-    this.#mark.isOver = true;
-    this.#mark = undefined;
-    release();
-  }
-}
-
-class MarkingResult<Item> {
-  readonly done = false;
-
-  constructor(
-    private readonly item: Item,
-    private readonly loop: LoopScope,
-  ) {}
-
-  get value(): Item {
-    this.loop.enterBody();
-    return this.item;
-  }
+export function checkHandler(handler: unknown): void {
+  if (typeof handler !== "function") throw new TypeError("the handler is no function");
+  if (types.isGeneratorFunction(handler)) throw new TypeError(NO_GENERATOR);
 }
 
 export function isInHandler(): boolean {
-  return currentMark() !== undefined;
+  return activeMarks().some(({ kind }) => kind !== "poll");
 }
 
-function currentMark(): Mark | undefined {
-  let mark = scope.getStore();
-  while (mark?.isOver) mark = mark.outer;
-  return mark;
+/** Lets the records of the calling handlers wait for a send, and returns the promise for the application. */
+export function tracked<Result>(sent: Promise<Result>): Promise<Result> {
+  if (users === 0) return sent;
+  const marks = activeMarks().filter(({ kind }) => kind !== "callback");
+  const handlers = marks.map((mark) => (mark.sends ??= new HandlerSends()));
+  return handlers.length === 0 ? sent : HandlerSends.track(sent, handlers);
+}
+
+function activeMarks(): Mark[] {
+  return scope.getStore()?.filter(({ isActive }) => isActive) ?? [];
 }
 
 function release(): void {

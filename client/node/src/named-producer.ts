@@ -1,6 +1,7 @@
 import { findTopics } from "./admin";
 import { type Connection, type Link, logService, Retries } from "./connection";
 import { LograftError, ofFailure } from "./errors";
+import { tracked } from "./handler-scope";
 import { murmur2 } from "./partitioner";
 import { type Message, sizeToPublish, toWire } from "./records";
 import { type Sequenced, SequencedOutbox, type SequencedPublished } from "./sequenced-outbox";
@@ -64,6 +65,10 @@ export class NamedProducer {
 
   /** Writes a record, unless its sequence was written before. You need not wait for one record before the next. */
   publish(message: SequencedMessage): Promise<SequencedPublished> {
+    return tracked(this.#publish(message));
+  }
+
+  #publish(message: SequencedMessage): Promise<SequencedPublished> {
     let send = undefined as Send | undefined;
     const result = new Promise<SequencedPublished>((resolve, reject) => {
       if (this.#isClosed) throw new Error("the producer is closed");

@@ -1,11 +1,13 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Assignment, type Seek } from "./assignment";
+import { CommitGate } from "./commit-gate";
 import { type Connection, type Link, metadataService, PROBE_TIMEOUT_MS, Retries } from "./connection";
 import { GrowingCredit } from "./credit";
-import { known, LograftError } from "./errors";
+import { known, LograftError, textOf } from "./errors";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
 import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
-import { runAsHandler } from "./handler-scope";
+import { Mark } from "./handler-scope";
+import type { SendsEnded } from "./handler-sends";
 import { after, FENCED, lastOfEach, MISSING, Reading } from "./reading";
 import { type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
 import {
@@ -38,6 +40,15 @@ export class Reader {
   singleRecordMs = 0;
   readonly #retries: Retries;
   readonly #changes = new TopicChanges();
+  readonly #gate = new CommitGate({
+    confirmed: (position) => this.#stream?.reading.confirm(position),
+    failed: ({ error }) => {
+      this.stop();
+      this.connection.warn(
+        `the subscription ends, and does not commit a record whose result has failed: ${textOf(error)}`,
+      );
+    },
+  });
   readonly #progressMs: number;
   /** A callback that only passes on one of these has not failed itself. */
   readonly #commitFailures = new WeakSet<LograftError>();
@@ -114,7 +125,7 @@ export class Reader {
 
   #takeFrom({ reading }: SubscribeStream, count: number, now: number): LogRecord[] {
     this.showProgress(now);
-    const records = reading.take(count, now);
+    const records = this.#gate.isFull ? [] : reading.take(count, now);
     this.#current = records.map(after);
     return records;
   }
@@ -125,13 +136,31 @@ export class Reader {
     this.#progressDue = now + this.#progressMs;
   }
 
+  /** The current records and all later ones are committed only after these sends. If one fails, reading ends. */
+  holdFor(sends: SendsEnded | undefined): void {
+    if (sends) this.#gate.add([], sends);
+  }
+
   markHandled(): void {
-    for (const position of this.#current) this.#stream?.reading.advance(position);
+    const handled = this.#current.length > 1 ? lastOfEach(this.#current) : this.#current;
+    for (const position of handled) this.#stream?.reading.moveTo(position);
+    this.#gate.add(handled);
     this.#current = [];
   }
 
+  /** Waits for the sends so far, and throws a failure that the application has not looked at. */
+  async awaitSends(): Promise<void> {
+    await this.#gate.settled();
+    this.#throwSendFailure();
+  }
+
+  #throwSendFailure(): void {
+    const { failure } = this.#gate;
+    if (failure && !failure.isReported) throw failure.error;
+  }
+
+  /** Commits the records that are handled and whose sends have succeeded, and waits for the broker. */
   async commit(): Promise<void> {
-    this.markHandled();
     try {
       await this.#stream?.commit();
     } catch (error) {
@@ -188,11 +217,12 @@ export class Reader {
     this.#current = [];
   }
 
-  /** Commits what was handled, and leaves the group. */
+  /** Waits for the sends, commits what was handled, and leaves the group. */
   async leave(): Promise<void> {
-    const stream = this.#stream;
     const { group, onRevoke, onLost } = this.options;
     this.dropCurrent();
+    await this.#gate.settled();
+    const stream = this.#stream;
     try {
       if (stream && group) await this.#notify(this.isBroken ? onLost : onRevoke, this.assignment.list());
     } finally {
@@ -207,6 +237,7 @@ export class Reader {
         stream?.close();
       }
     }
+    this.#throwSendFailure();
   }
 
   async #connect(): Promise<SubscribeStream> {
@@ -280,20 +311,24 @@ export class Reader {
     }
     await this.#notify(onAssign, added);
     if (revoked.length > 0) {
+      await this.#gate.settled();
       try {
         await this.#notify(onRevoke, revoked);
       } finally {
         reading.release(revoked);
       }
     }
-    if (lost.length > 0) await this.#notify(onLost, reading.lose(lost));
+    if (lost.length > 0) {
+      this.#gate.forget(lost);
+      await this.#notify(onLost, reading.lose(lost));
+    }
   }
 
   async #notify(callback: RebalanceCallback | undefined, partitions: TopicPartition[]): Promise<void> {
     if (!callback || partitions.length === 0) return;
     this.isInCallback = true;
     try {
-      await runAsHandler(() => callback(partitions.map(({ topic, partition }) => ({ topic, partition }))));
+      await new Mark("callback").run(() => callback(partitions.map(({ topic, partition }) => ({ topic, partition }))));
     } catch (error) {
       this.#hasCallbackFailed = !this.#commitFailures.has(error as LograftError);
       throw error;
@@ -312,6 +347,7 @@ export class Reader {
     const stream = this.#stream;
     this.#stream = undefined;
     this.dropCurrent();
+    this.#gate.forget();
     if (stream && error.retriable) this.connection.avoid(stream.link);
     stream?.close();
     if (this.options.group) {

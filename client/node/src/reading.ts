@@ -201,7 +201,17 @@ export class Reading {
 
   /** Notes that the records below the position are handled. */
   advance(position: Position): void {
+    this.moveTo(position);
+    this.confirm(position);
+  }
+
+  /** Notes where reading continues. The records below the position may still wait for their handlers' sends. */
+  moveTo(position: Position): void {
     this.positions.set(nameOf(position), position);
+  }
+
+  /** Lets the next commit include the records below the position. */
+  confirm(position: Position): void {
     if (this.hasGroup) this.#uncommitted.set(nameOf(position), position);
   }
 

@@ -1,9 +1,13 @@
+import { randomUUID } from "node:crypto";
+import { types } from "node:util";
 import type { Seek } from "./assignment";
 import { nextBatchSize, TransactionBuilder } from "./batch-sizes";
 import type { Connection } from "./connection";
-import { LograftError } from "./errors";
+import { LograftError, textOf } from "./errors";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
-import { LoopScope, runAsHandler } from "./handler-scope";
+import { CallerScope, checkHandler, Mark, NO_GENERATOR, withScope } from "./handler-scope";
+import { watched } from "./loop-iterator";
+import type { PipedStreams } from "./piped-streams";
 import { Reader } from "./reader";
 import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
 import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
@@ -14,13 +18,16 @@ import { type Send, tracerOf } from "./tracing";
 const TRANSFORM_MS = 1_000;
 
 type Results = (record: LogRecord) => Iterable<Message> | Promise<Iterable<Message>>;
-type Use = "loop" | "poll" | "transform";
+type Use = "loop" | "poll" | "process" | "transform";
 
 /**
  * Records to iterate over, once, through the failures of brokers.
  *
  * A record counts as handled when you ask for the next one, and only handled records are committed. So the record at
  * which you leave the loop, by `break` or an error, is delivered again.
+ *
+ * A commit also waits for the sends that you have begun for its records. If one fails and you have not looked at its
+ * outcome, reading ends with that error, and neither its record nor a later one is committed.
  */
 export class Subscription implements AsyncIterable<LogRecord> {
   /**
@@ -31,7 +38,11 @@ export class Subscription implements AsyncIterable<LogRecord> {
   readonly #connection: Connection;
   readonly #reader: Reader;
   readonly #options: SubscribeOptions;
-  readonly #scope = new LoopScope();
+  readonly #scope = new CallerScope();
+  /** Collects the sends for the current records. */
+  #mark?: Mark;
+  #streams?: PipedStreams;
+  #hasWarnedOfReadAhead = false;
   readonly #ended: Promise<void>;
   #onEnd = () => {};
   #leaving?: Promise<void>;
@@ -56,12 +67,36 @@ export class Subscription implements AsyncIterable<LogRecord> {
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<LogRecord, void> {
-    return this.#scope.attach(this.#loop(1, (records) => records[0]));
+    return this.#watch(this.#loop(1, (records) => records[0]));
   }
 
   /** Iterates over arrays of records. An array counts as handled when you ask for the next one. */
   batches(maxRecords = 500): AsyncGenerator<LogRecord[], void> {
-    return this.#scope.attach(this.#loop(maxRecords, (records) => records));
+    return this.#watch(this.#loop(maxRecords, (records) => records));
+  }
+
+  /**
+   * Runs the handler for one record after another, until {@link stop} is called. Only the handler's return confirms its
+   * record. An error ends the call and the subscription, and commits only the earlier records.
+   */
+  async process(handler: (record: LogRecord) => unknown): Promise<void> {
+    checkHandler(handler);
+    await this.#process(1, ([record]) => {
+      const tracer = tracerOf(this.#connection);
+      return tracer ? tracer.process(record, { group: this.#options.group }, () => handler(record)) : handler(record);
+    });
+  }
+
+  /**
+   * Runs the handler for arrays of records, until {@link stop} is called. Only the handler's return confirms its array. An
+   * error ends the call and the subscription, and commits only the earlier arrays.
+   */
+  async processBatches(
+    handler: (records: LogRecord[]) => unknown,
+    { maxRecords = 500 }: { maxRecords?: number } = {},
+  ): Promise<void> {
+    checkHandler(handler);
+    await this.#process(maxRecords, handler);
   }
 
   /**
@@ -74,15 +109,17 @@ export class Subscription implements AsyncIterable<LogRecord> {
     if (this.#polling) throw new Error("another poll of this subscription is still running");
     if (this.#isEndPolled) throw new Error("the subscription has ended; check hasEnded before you poll");
     this.#begin("poll", maxRecords);
+    this.#endMark();
     this.#reader.markHandled();
+    if (!this.hasEnded) this.#enter("poll");
     try {
       const records = await (this.#polling = this.#next(maxRecords, deadline));
+      if (records.length === 0) this.#endMark();
       this.#isEndPolled = records.length === 0 && this.#isOver;
       if (this.#isEndPolled) await this.#leave();
       return records;
     } catch (error) {
-      await this.#leave();
-      throw error;
+      return await this.#leaveAfter(error);
     } finally {
       this.#polling = undefined;
     }
@@ -98,16 +135,26 @@ export class Subscription implements AsyncIterable<LogRecord> {
    *
    * The results of up to `maxRecords` records and their offsets are one transaction. A transaction ends earlier at the
    * broker's limits, and a slow function gets only as many records as it handles in about a second. After a failure the
-   * function is called again for these records. Each running process needs its own `transactionalId`.
+   * function is called again for these records. The transactional id is the group's name, a dash and a random UUID.
    */
-  async transform(transactionalId: string, results: Results, maxRecords = 500): Promise<void> {
+  transform(results: Results, maxRecords?: number): Promise<void>;
+  /** Works like `transform(results)`, with an id of your choice. Each running process needs its own. */
+  transform(transactionalId: string, results: Results, maxRecords?: number): Promise<void>;
+  transform(first: string | Results, second?: Results | number, third?: number): Promise<void> {
+    if (typeof first !== "function") return this.#transform(first, second as Results, third);
+    return this.#transform(`${this.#options.group}-${randomUUID()}`, first, second as number | undefined);
+  }
+
+  async #transform(transactionalId: string, results: Results, maxRecords = 500): Promise<void> {
     if (!this.#options.group) throw new TypeError("transform needs a group");
+    if (typeof results !== "function") throw new TypeError("transform needs a function");
     this.#begin("transform", maxRecords);
     this.#reader.isTransactional = true;
     this.#batchSize = 1;
     this.#batchMs = Math.min(this.#batchMs, TRANSFORM_MS);
     const unconfirmed: Send[] = [];
-    await runAsHandler(async () => {
+    this.#mark = new Mark();
+    await this.#mark.run(async () => {
       try {
         for (let batch = await this.#next(maxRecords); batch.length > 0; batch = await this.#next(maxRecords)) {
           await this.#transformBatch(transactionalId, results, batch, unconfirmed);
@@ -116,10 +163,9 @@ export class Subscription implements AsyncIterable<LogRecord> {
         }
       } catch (error) {
         for (const send of unconfirmed) send.failed(error);
-        throw error;
-      } finally {
-        await this.#leave();
+        return this.#leaveAfter(error);
       }
+      await this.#leave();
     });
   }
 
@@ -129,7 +175,10 @@ export class Subscription implements AsyncIterable<LogRecord> {
     return await (tracer ? tracer.process(record, { group: this.#options.group }, work) : work());
   }
 
-  /** Commits now, including the current record, and waits for the broker. */
+  /**
+   * Commits now, after the sends so far, and waits for the broker. In a loop and after a poll, that includes the current
+   * records. In {@link process}, {@link processBatches} and a pipeline it includes only those whose handling has ended.
+   */
   async commit(): Promise<void> {
     // A loop of polls may commit after its last poll, which has returned nothing.
     if (this.use === "poll" && this.#reader.hasLeft && this.#taken.count === 0) return;
@@ -137,6 +186,11 @@ export class Subscription implements AsyncIterable<LogRecord> {
       throw new Error("commit needs a group, and is called inside the loop");
     // Only transactions commit the records of transform.
     if (this.use === "transform") return;
+    // A stream may be the caller, so the commit cannot wait for the streams.
+    if (!this.#streams) {
+      if (this.use !== "process") this.#confirmCurrent();
+      await this.#reader.awaitSends();
+    }
     await this.#reader.commit();
     if (this.#isDraining && this.use === "poll" && !this.#polling && !this.hasEnded) await this.#leave();
   }
@@ -216,12 +270,66 @@ export class Subscription implements AsyncIterable<LogRecord> {
         const records = this.#nextBuffered(maxRecords) ?? (await this.#next(maxRecords));
         if (records.length === 0) return;
         yield itemOf(records);
+        this.#endMark();
+        this.#reader.holdFor(this.#streams?.emptied());
         this.#reader.markHandled();
+        if (this.#streams) await this.#streams.checkpoint;
       }
     } finally {
-      this.#scope.end();
       await this.#leave();
     }
+  }
+
+  #watch<Item>(items: AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
+    return watched(items, {
+      enterBody: () => this.hasEnded || this.#enter("handler"),
+      pipeInto: (streams) => {
+        // Without a group nothing is committed, so nothing has to wait.
+        if (this.#options.group) this.#streams = streams;
+      },
+      readsAhead: () => {
+        if (!this.#options.group || this.#hasWarnedOfReadAhead) return;
+        this.#hasWarnedOfReadAhead = true;
+        const cure = "use process(), processBatches() or a plain `for await` loop";
+        this.#connection.warn(`records are read ahead, so they may be committed before they are handled; ${cure}`);
+      },
+      stop: () => this.stop(),
+    });
+  }
+
+  async #process(maxRecords: number, handler: (records: LogRecord[]) => unknown): Promise<void> {
+    this.#begin("process", maxRecords);
+    await withScope(async () => {
+      try {
+        for (;;) {
+          const records = this.#nextBuffered(maxRecords) ?? (await this.#next(maxRecords));
+          if (records.length === 0) break;
+          this.#mark = new Mark();
+          if (types.isGeneratorObject(await this.#mark.run(() => handler(records)))) throw new TypeError(NO_GENERATOR);
+          this.#confirmCurrent();
+        }
+      } catch (error) {
+        return this.#leaveAfter(error);
+      }
+      await this.#leave();
+    });
+  }
+
+  #enter(kind: "handler" | "poll"): void {
+    this.#mark ??= new Mark(kind);
+    this.#scope.enter(this.#mark);
+  }
+
+  /** Later sends no longer belong to the current records. */
+  #endMark(): void {
+    this.#reader.holdFor(this.#mark?.takeSends());
+    this.#mark?.end();
+    this.#mark = undefined;
+  }
+
+  #confirmCurrent(): void {
+    this.#reader.holdFor(this.#mark?.takeSends());
+    this.#reader.markHandled();
   }
 
   #begin(use: Use, maxRecords: number): void {
@@ -289,15 +397,19 @@ export class Subscription implements AsyncIterable<LogRecord> {
       return outputs;
     };
     const commit = async (part?: { records: PublishOneRequest[] }) => {
+      reader.holdFor(this.#mark?.takeSends());
+      await reader.awaitSends();
       const isWritten = await reader.transact({ ...request, ...part });
       if (isWritten) for (const send of unconfirmed.splice(0, part?.records.length ?? 0)) send.written();
       return isWritten;
     };
     for (const record of batch) {
+      // The function may change the record, for example to return it with another topic.
+      const input = { topic: record.topic, partition: record.partition, offset: record.offset };
       const outputs = tracer
         ? await tracer.process(record, request, () => tracedResults(record))
         : [...(await results(record))].map(toWire);
-      const full = builder.add(record, outputs);
+      const full = builder.add(input, outputs);
       if (full && !(await commit(full))) return;
       if (this.#isOver || reader.isBroken) break;
       reader.showProgress(performance.now());
@@ -321,8 +433,18 @@ export class Subscription implements AsyncIterable<LogRecord> {
     this.#reader.seek(partitions.map(({ topic, partition }) => ({ topic, partition, ...target })));
   }
 
+  /** Throws the error that has ended reading, rather than a failure that follows from it. */
+  async #leaveAfter(error: unknown): Promise<never> {
+    await this.#leave().catch((later: unknown) => {
+      if (later !== error) this.#connection.warn(`the subscription has also failed while it ended: ${textOf(later)}`);
+    });
+    throw error;
+  }
+
   #leave(): Promise<void> {
     this.stop();
+    this.#endMark();
+    this.#scope.end();
     // The callback onRevoke runs only after the promise is stored, because it may call back into the subscription.
     this.#leaving ??= Promise.resolve()
       .then(() => this.#reader.leave())

@@ -1,10 +1,10 @@
 import { inspect, types } from "node:util";
 import { type Connection, logService, Retries } from "./connection";
-import { known, LograftError, ofFailure } from "./errors";
+import { known, LograftError, ofFailure, textOf } from "./errors";
 import type { WorkDelivery__Output } from "./generated/lograft/v1/WorkDelivery";
 import type { WorkRequest, _lograft_v1_WorkRequest_Settle as Settle } from "./generated/lograft/v1/WorkRequest";
 import type { WorkResponse__Output } from "./generated/lograft/v1/WorkResponse";
-import { runAsHandler } from "./handler-scope";
+import { checkHandler, Mark, NO_GENERATOR } from "./handler-scope";
 import { fromWire, type LogRecord } from "./records";
 import type { QueuedStream } from "./stream";
 import { tracerOf } from "./tracing";
@@ -12,7 +12,6 @@ import { tracerOf } from "./tracing";
 const WAIT_MS = 1_000;
 const CLOSE_TIMEOUT_MS = 10_000;
 const REASON_LENGTH = 200;
-const NO_GENERATOR = "the handler is a generator, whose body would not run; use a function or an async function";
 
 type Stream = QueuedStream<WorkRequest, WorkResponse__Output>;
 
@@ -69,6 +68,9 @@ export class Worker {
    * Runs the handler for each record, for up to `concurrency` at once, until {@link stop} is called. A return acknowledges
    * the record, and an error retries it. See also {@link Retry} and {@link Reject}. A generator is refused.
    *
+   * The record is settled after the sends that the handler has begun. If one fails and the handler has not looked at its
+   * outcome, the record is retried.
+   *
    * With `renew: false`, the record of a handler that runs longer than the queue's lease is delivered again.
    */
   async process(
@@ -77,8 +79,7 @@ export class Worker {
   ): Promise<void> {
     if (!Number.isInteger(concurrency) || concurrency < 1)
       throw new RangeError(`concurrency ${concurrency} is below 1`);
-    if (typeof handler !== "function") throw new TypeError("the handler is no function");
-    if (types.isGeneratorFunction(handler)) throw new TypeError(NO_GENERATOR);
+    checkHandler(handler);
     this.#start.renewManually = !renew;
     const run: Run = { handler, concurrency, running: new Set() };
     const ended = this.#work(run);
@@ -186,21 +187,38 @@ export class Worker {
     const tracer = tracerOf(this.#connection);
     const handle = () => handler({ record, attempt });
     const work = tracer ? () => tracer.process(record, { group: this.#start.queue, attempt }, handle) : handle;
+    const place = `${record.topic}-${record.partition}@${record.offset}`;
+    const mark = new Mark();
+    let settle: Settle = { action: "WORK_ACTION_ACK" };
     try {
-      if (!types.isGeneratorObject(await runAsHandler(work))) return { action: "WORK_ACTION_ACK" };
-      this.#fault = new TypeError(NO_GENERATOR);
-      this.stop();
-      return { action: "WORK_ACTION_UNTRIED" };
-    } catch (error) {
-      if (error instanceof Reject) return { action: "WORK_ACTION_REJECT", reason: reasonOf(error.message) };
-      if (error instanceof Retry) {
-        return { action: "WORK_ACTION_RETRY", reason: reasonOf(error.message), pauseMs: this.#pauseMs(error.afterMs) };
+      if (types.isGeneratorObject(await mark.run(work))) {
+        this.#fault = new TypeError(NO_GENERATOR);
+        this.stop();
+        settle = { action: "WORK_ACTION_UNTRIED" };
       }
-      this.#connection.warn(
-        `the handler failed on ${record.topic}-${record.partition}@${record.offset}: ${textOf(error)}`,
-      );
-      return { action: "WORK_ACTION_RETRY", reason: reasonOf(error) };
+    } catch (error) {
+      settle = this.#chosenBy(error) ?? this.#retry(`the handler failed on ${place}`, error);
     }
+    const failure = await mark.takeSends();
+    if (!failure) return settle;
+    const retry = this.#retry(`a send of the handler of ${place} failed`, failure.error);
+    return settle.action === "WORK_ACTION_RETRY" ? settle : retry;
+  }
+
+  /** Undefined for an ordinary error. */
+  #chosenBy(error: unknown): Settle | undefined {
+    try {
+      if (error instanceof Reject) return { action: "WORK_ACTION_REJECT", reason: reasonOf(error.message) };
+      if (!(error instanceof Retry)) return undefined;
+      return { action: "WORK_ACTION_RETRY", reason: reasonOf(error.message), pauseMs: this.#pauseMs(error.afterMs) };
+    } catch (unreadable) {
+      return this.#retry("the error of a handler cannot be read", unreadable);
+    }
+  }
+
+  #retry(what: string, error: unknown): Settle {
+    this.#connection.warn(`${what}: ${textOf(error)}`);
+    return { action: "WORK_ACTION_RETRY", reason: reasonOf(error) };
   }
 
   /** Undefined stands for the queue's own pause. */
@@ -220,13 +238,4 @@ export class Worker {
 /** A message takes only valid Unicode, and the cut may split a character. */
 function reasonOf(thrown: unknown): string {
   return Buffer.from(textOf(thrown).slice(0, REASON_LENGTH)).toString();
-}
-
-/** A handler may throw anything, also a value that cannot be turned into a string. */
-function textOf(thrown: unknown): string {
-  try {
-    return String(thrown);
-  } catch {
-    return inspect(thrown, { customInspect: false });
-  }
 }
