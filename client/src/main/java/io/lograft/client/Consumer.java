@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -38,7 +37,8 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>In a group, delivery is at least once: if partitions move after a failure, the records since the last commit are
- * delivered again. {@link #process} commits exactly the records that your handler has finished. If you write your own
+ * delivered again. {@link #process} and {@link #processBatches} commit exactly the records that your handler has
+ * finished. If you write your own
  * loop with {@link #poll}, offsets are committed automatically by default (see {@link ConsumerOptions#autoCommit}), or
  * by {@link #commit()}. A slow application stays a member until it has not polled for
  * {@link ConsumerOptions#maxPollInterval}.
@@ -74,7 +74,9 @@ public final class Consumer implements AutoCloseable {
     private volatile Thread closer;
 
     private volatile boolean isClosed;
-    /** Null until {@link #process} is called. */
+    /** Set when a close begins. The last poll may still be handled and committed, but no other one follows. */
+    private volatile boolean isStopping;
+    /** Null until {@link #process} or {@link #processBatches} is called. */
     private volatile ConsumerProcessLoop processing;
     /** Whether the last poll has ended because its thread was interrupted. */
     private boolean wasInterrupted;
@@ -181,8 +183,9 @@ public final class Consumer implements AutoCloseable {
         enter();
         try {
             if (group != null) {
-                lastPoll.beforeLeaving();
+                long assumedCount = lastPoll.beforeLeaving();
                 group.unsubscribe(requestTimeoutMs);
+                warnings.committedUnconfirmed(group, assumedCount);
             }
         } finally {
             assigned.names().forEach(assigned::end);
@@ -337,13 +340,29 @@ public final class Consumer implements AutoCloseable {
      *
      * <p>A group's consumer commits exactly the records for which the handler has returned: at the interval of
      * {@link ConsumerOptions#autoCommit}, or every 5 seconds if that is zero, before it gives partitions up, and at the
-     * end. Before that, it waits for the futures of the records that the handler has sent with the SDK's producers.
+     * end. Before that, it waits for the records that the handler has sent with the SDK's producers.
      *
      * <p>Throws what the handler throws, or the failure of such a send, or what {@link #poll} throws. A checked
      * exception is wrapped in a CompletionException. The group's next reader begins with the record that has failed.
      */
     public void process(RecordHandler handler) {
-        ConsumerProcessLoop loop = new ConsumerProcessLoop(this, assigned, Objects.requireNonNull(handler, "handler"));
+        run(ConsumerProcessLoop.ofRecords(this, assigned, handler));
+    }
+
+    /**
+     * Works like {@link #process}, and calls the handler with the records that have arrived, up to {@code maxRecords}
+     * and {@link ConsumerOptions#pollRecordsMax}. It does not wait for a list to fill. A list may have records of
+     * several partitions, each in offset order.
+     *
+     * <p>A group's consumer commits a list only after the handler has returned, and its sends have succeeded. Otherwise
+     * the group's next reader gets the whole list again. A rebalance waits for the current list. If a call takes longer
+     * than {@link ConsumerOptions#maxPollInterval}, its list is delivered again, and the next lists are shorter.
+     */
+    public void processBatches(int maxRecords, BatchHandler handler) {
+        run(ConsumerProcessLoop.ofBatches(this, assigned, maxRecords, handler));
+    }
+
+    private void run(ConsumerProcessLoop loop) {
         enter();
         try {
             if (processing != null) {
@@ -370,10 +389,13 @@ public final class Consumer implements AutoCloseable {
      *   <li>If you leave a loop over the list early, the next poll returns the rest again, unless you have paused
      *       their partitions.
      *   <li>If you close the consumer instead, the rest is not committed, nor is the record at which you left.
-     *   <li>A for loop that throws at the list's last record looks as if it had ended, so closing commits that record.
-     *       {@link #process} and the list's {@code forEach} can tell the difference.
      *   <li>If you copy the list, you have seen all its records.
      * </ul>
+     *
+     * <p>Your next poll or {@link #commit()} confirms that you have handled the list. Until then, closing commits
+     * nothing of it if its {@code forEach} or a stream of it has thrown, or if your thread is still working while
+     * another one closes the consumer. The consumer cannot see any other failure, so it then commits the records that
+     * you have seen, and warns. {@link #processBatches} has no such risk.
      *
      * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
      * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, RECORDS_DAMAGED or UNKNOWN_TOPIC. The partition keeps its position, and
@@ -391,6 +413,9 @@ public final class Consumer implements AutoCloseable {
                 return fetch(timeout, recordsMax);
             }
             lastPoll.beforePoll();
+            if (isStopping) {
+                throw new IllegalStateException("the consumer is closed");
+            }
             int recordCount = 0;
             try {
                 List<ConsumerRecord> records = fetch(timeout, Math.min(recordsMax, group.pollStarted()));
@@ -476,6 +501,16 @@ public final class Consumer implements AutoCloseable {
         return tracer == null ? null : tracer.startProcess(record.received(groupName));
     }
 
+    /** Starts the span of a list's handler, or returns null if the connection is not traced. */
+    ClientTracer.ProcessSpan startBatchSpan(List<ConsumerRecord> records) {
+        ClientTracer tracer = session.tracer();
+        return tracer == null
+                ? null
+                : tracer.startProcessBatch(records.stream()
+                        .map(record -> record.received(groupName))
+                        .toList());
+    }
+
     long observedLag() {
         return observedLag;
     }
@@ -511,7 +546,8 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Sends warnings to this listener instead of the log. They explain why no records arrive, for example because a
-     * partition has no leader, or that unread records were deleted. The listener is called inside {@link #poll}.
+     * partition has no leader, or that unread records were deleted. The listener is called inside {@link #poll}, and
+     * inside a close that commits records which you have not confirmed.
      */
     public void onWarning(java.util.function.Consumer<String> listener) {
         warnings.sendTo(listener);
@@ -688,12 +724,13 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns true if the consumer is closed or closing. */
     boolean isEnding() {
-        return isClosed || closer != null;
+        return isClosed || isStopping || closer != null;
     }
 
     /**
      * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
      * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
+     * If another thread is handling the list of a poll, it gets a second to finish, or that list is not committed.
      * {@link #process} finishes its current record first. If its handler or a callback calls this method, it returns at once.
      */
     @Override
@@ -704,10 +741,17 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Lets {@link #process} end after its current record, if it runs. */
+    /** Lets the application finish the records that it is handling, and gives it no more. */
     void stopProcessing() {
-        if (processing != null && !isClosed) {
+        if (isClosed) {
+            return;
+        }
+        if (processing != null) {
             processing.stop(!session.isInLoop());
+        } else if (group != null && group.commitsAutomatically() && !session.isInLoop()) {
+            isStopping = true;
+            wakeup();
+            lastPoll.awaitHandling();
         }
     }
 
@@ -721,11 +765,10 @@ public final class Consumer implements AutoCloseable {
         boolean isIn = guard.enterWithin(CLOSE_WAIT_NS, this::wakeup);
         try {
             if (group != null && !isClosed) {
-                if (isIn) {
-                    lastPoll.beforeLeaving();
-                }
+                long assumedCount = isIn ? lastPoll.beforeLeaving() : 0;
                 // The network thread cannot wait for the sends of a handler, so it commits none of its records.
                 group.close(isIn && (processing == null || !session.isInLoop()));
+                warnings.committedUnconfirmed(group, assumedCount);
             }
         } finally {
             isClosed = true;

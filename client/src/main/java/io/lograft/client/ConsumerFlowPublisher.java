@@ -1,15 +1,15 @@
 package io.lograft.client;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The {@code Flow.Publisher} of a consumer's records. It serves one subscriber on a dedicated thread. It polls only as
- * many records as were requested, so an offset commit never covers a record that the subscriber has not received. It
+ * The {@code Flow.Publisher} of a consumer's records. It serves one subscriber on a dedicated thread. It polls one
+ * requested record at a time, so a commit never covers a record that the subscriber has not received, or has received
+ * after it cancelled. It
  * handles rebalances even without demand. Any thread may subscribe, request and cancel.
  */
 final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
@@ -80,10 +80,10 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
         private void run() {
             try (consumer) {
                 while (!isCancelled()) {
-                    int wanted = awaitDemand();
-                    List<ConsumerRecord> records = consumer.poll(POLL, wanted);
-                    records.forEach(subscriber::onNext);
-                    served(records.size());
+                    PolledRecords<ConsumerRecord> polled = PolledRecords.of(consumer.poll(POLL, awaitDemand() ? 1 : 0));
+                    if (!polled.isEmpty() && !isCancelled()) {
+                        deliver(polled);
+                    }
                 }
             } catch (RuntimeException e) {
                 if (isCancelled()) {
@@ -97,6 +97,15 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
             }
         }
 
+        private void deliver(PolledRecords<ConsumerRecord> polled) {
+            polled.forEach(subscriber::onNext);
+            servedOne();
+            // Reactive libraries catch their subscriber's exception and cancel, so a return says nothing then.
+            if (!isCancelled()) {
+                polled.confirm();
+            }
+        }
+
         private boolean isCancelled() {
             lock.lock();
             try {
@@ -107,10 +116,9 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
         }
 
         /**
-         * The demand, at most Integer.MAX_VALUE; 0 after a short while without demand. Throws if the subscriber made an
-         * invalid request.
+         * Returns false after a short while without demand. Throws if the subscriber made an invalid request.
          */
-        private int awaitDemand() {
+        private boolean awaitDemand() {
             lock.lock();
             try {
                 long leftNs = IDLE.toNanos();
@@ -120,20 +128,20 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
                 if (misuse != null) {
                     throw misuse;
                 }
-                return (int) Math.min(Integer.MAX_VALUE, demand);
+                return demand > 0;
             } catch (InterruptedException e) {
                 isCancelled = true;
                 Thread.currentThread().interrupt();
-                return 0;
+                return false;
             } finally {
                 lock.unlock();
             }
         }
 
-        private void served(int count) {
+        private void servedOne() {
             lock.lock();
             try {
-                demand = demand == Long.MAX_VALUE ? demand : demand - count;
+                demand = demand == Long.MAX_VALUE ? demand : demand - 1;
             } finally {
                 lock.unlock();
             }

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.client.transport.ApplicationThreads;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,9 +13,10 @@ import java.util.function.Function;
 /**
  * Keeps a consumer from committing the records of its last poll that the application has not seen. A poll moves the
  * positions past all its records, so this class moves them back where the application has stopped early. Owned by: the
- * consumer's thread.
+ * consumer's thread, except for {@link #awaitHandling}.
  */
 final class ConsumerLastPoll {
+    private static final long HANDLING_WAIT_MS = 1_000;
     private static final PolledRecords<ConsumerRecord> NONE = new PolledRecords<>(List.of(), Function.identity());
 
     private final AssignedPartitions assigned;
@@ -24,7 +26,7 @@ final class ConsumerLastPoll {
     /** The offsets that the application has committed itself since the poll. No position moves back below them. */
     private final Map<TopicPartition, Long> committed = new HashMap<>();
 
-    private PolledRecords<?> records = NONE;
+    private volatile PolledRecords<?> records = NONE;
 
     ConsumerLastPoll(AssignedPartitions assigned) {
         this.assigned = assigned;
@@ -44,6 +46,9 @@ final class ConsumerLastPoll {
 
     void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {
         offsets.forEach((partition, offset) -> committed.put(partition, offset.offset()));
+        if (!records.hasAny(this::isPending)) {
+            records.confirm();
+        }
     }
 
     void sought(TopicPartition partition) {
@@ -62,10 +67,31 @@ final class ConsumerLastPoll {
         rewind(firsts);
     }
 
-    /** The application stops reading. The records that may be unhandled are left for the next reader. */
-    void beforeLeaving() {
-        rewind(positionsBefore(records.unhandled()));
+    /**
+     * Gives the thread that handles the list a second to finish, before another thread closes the consumer. After that,
+     * closing commits nothing of the list, because the close itself may make its handling fail.
+     */
+    void awaitHandling() {
+        if (!ApplicationThreads.await(() -> !records.isHandledByAnotherThread(), HANDLING_WAIT_MS)) {
+            records.markUnfinished();
+        }
+    }
+
+    /**
+     * The application stops reading. The records that may be unhandled are left for the next reader. Returns the number
+     * of records that count as handled only because the application has seen them.
+     */
+    long beforeLeaving() {
+        PolledRecords<?> last = records;
+        Map<TopicPartition, OffsetAndMetadata> firsts = positionsBefore(last.unhandled());
+        long assumedCount = last.unconfirmed().stream()
+                .filter(this::isPending)
+                .filter(record -> !firsts.containsKey(record.topicPartition())
+                        || record.offset() < firsts.get(record.topicPartition()).offset())
+                .count();
+        rewind(firsts);
         records = NONE;
+        return assumedCount;
     }
 
     /** Returns the positions, without the records that the application's loop has not reached. */
@@ -83,11 +109,16 @@ final class ConsumerLastPoll {
     private Map<TopicPartition, OffsetAndMetadata> positionsBefore(Collection<ConsumerRecord> unread) {
         Map<TopicPartition, OffsetAndMetadata> firsts = new HashMap<>();
         for (ConsumerRecord record : unread) {
-            boolean isCommitted = record.offset() < committed.getOrDefault(record.topicPartition(), 0L);
-            if (!isCommitted && !sought.contains(record.topicPartition()) && assigned.isPast(record)) {
+            if (isPending(record)) {
                 firsts.putIfAbsent(record.topicPartition(), OffsetAndMetadata.of(record.offset()));
             }
         }
         return firsts;
+    }
+
+    /** Returns true if the poll has moved the position past this record, and the application has not committed it. */
+    private boolean isPending(ConsumerRecord record) {
+        boolean isCommitted = record.offset() < committed.getOrDefault(record.topicPartition(), 0L);
+        return !isCommitted && !sought.contains(record.topicPartition()) && assigned.isPast(record);
     }
 }

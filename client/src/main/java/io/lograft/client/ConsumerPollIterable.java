@@ -1,6 +1,8 @@
 package io.lograft.client;
 
 import java.util.Iterator;
+import java.util.Spliterator;
+import java.util.Spliterators;
 
 /** The result of {@code Consumer.records()}. Not thread-safe. */
 final class ConsumerPollIterable implements Iterable<ConsumerRecord> {
@@ -15,21 +17,26 @@ final class ConsumerPollIterable implements Iterable<ConsumerRecord> {
         return new ConsumerPollIterator(consumer);
     }
 
-    /** If the action throws, its record is left for the next reader when the consumer is closed. */
+    @Override
+    public Spliterator<ConsumerRecord> spliterator() {
+        // The records come one by one, so a parallel stream must not collect any ahead of their handling.
+        return new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, 0) {
+            private final ConsumerPollIterator records = new ConsumerPollIterator(consumer);
+
+            @Override
+            public boolean tryAdvance(java.util.function.Consumer<? super ConsumerRecord> action) {
+                return records.handleNext(action);
+            }
+
+            @Override
+            public Spliterator<ConsumerRecord> trySplit() {
+                return null;
+            }
+        };
+    }
+
     @Override
     public void forEach(java.util.function.Consumer<? super ConsumerRecord> action) {
-        ConsumerPollIterator records = new ConsumerPollIterator(consumer);
-        while (records.hasNext()) {
-            ConsumerRecord record = records.next();
-            boolean hasReturned = false;
-            try {
-                action.accept(record);
-                hasReturned = true;
-            } finally {
-                if (!hasReturned) {
-                    records.markFailed();
-                }
-            }
-        }
+        spliterator().forEachRemaining(action);
     }
 }

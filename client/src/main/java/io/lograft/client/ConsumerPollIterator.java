@@ -15,7 +15,7 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private final Consumer consumer;
-    private List<ConsumerRecord> lastPoll = List.of();
+    private PolledRecords<ConsumerRecord> lastPoll = PolledRecords.of(List.of());
     private Iterator<ConsumerRecord> polled = Collections.emptyIterator();
 
     ConsumerPollIterator(Consumer consumer) {
@@ -25,11 +25,12 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
     @Override
     public boolean hasNext() {
         while (!polled.hasNext()) {
+            lastPoll.confirm();
             if (consumer.isEnding() || Thread.currentThread().isInterrupted()) {
                 return false;
             }
             try {
-                lastPoll = consumer.poll(POLL, 1);
+                lastPoll = PolledRecords.of(consumer.poll(POLL, 1));
                 polled = lastPoll.iterator();
             } catch (IllegalStateException e) {
                 if (!consumer.isEnding()) {
@@ -48,10 +49,15 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
         return polled.next();
     }
 
-    /** Notes that the handler of the current record has thrown. */
-    void markFailed() {
-        if (lastPoll instanceof PolledRecords<?> tracked) {
-            tracked.markFailed();
+    /**
+     * Passes the next record to the action, or returns false at the end. If the action throws, its record is left for
+     * the next reader when the consumer is closed.
+     */
+    boolean handleNext(java.util.function.Consumer<? super ConsumerRecord> action) {
+        if (!hasNext()) {
+            return false;
         }
+        lastPoll.watched(action).accept(polled.next());
+        return true;
     }
 }

@@ -1,24 +1,32 @@
 package io.lograft.client;
 
+import io.lograft.client.transport.ApplicationThreads;
 import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.model.FutureErrors;
+import io.lograft.model.TopicPartition;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop of {@code Consumer.process}. It polls one record at a time, so commits and rebalances happen between two
- * records, and the maximum poll interval applies to a single one.
+ * The loop of {@code Consumer.process} and {@code processBatches}. Each poll is one call of the handler, so commits and
+ * rebalances happen between two calls, and the maximum poll interval applies to a single one. Only the handler's return
+ * confirms a poll.
  *
- * <p>The loop does not wait for the sends of each record, which would allow only one record in a round trip. It waits
+ * <p>The loop does not wait for the sends of each call, which would allow only one call in a round trip. It waits
  * for all of them before a commit instead. Owned by: the consumer's thread, except for {@link #stop}.
  */
 final class ConsumerProcessLoop {
@@ -28,7 +36,11 @@ final class ConsumerProcessLoop {
 
     private final Consumer consumer;
     private final AssignedPartitions assigned;
-    private final RecordHandler handler;
+    private final int recordsMax;
+    private final BatchHandler handler;
+    /** Returns null if the connection is not traced. */
+    private final Function<List<ConsumerRecord>, ClientTracer.ProcessSpan> spans;
+
     private final Thread thread = Thread.currentThread();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** Concurrent, because a thread that has given up waiting for the handler closes the consumer. */
@@ -37,13 +49,44 @@ final class ConsumerProcessLoop {
     private volatile boolean isStopped;
     private volatile Throwable sendFailure;
 
-    /** A handled record whose sends may not be written yet. */
-    private record Sending(ConsumerRecord record, HandlerSendTracker sends) {}
+    /** A handled poll whose sends may not be written yet, with its first record of each partition. */
+    private record Sending(Collection<ConsumerRecord> firsts, HandlerSendTracker sends) {}
 
-    ConsumerProcessLoop(Consumer consumer, AssignedPartitions assigned, RecordHandler handler) {
+    private ConsumerProcessLoop(
+            Consumer consumer,
+            AssignedPartitions assigned,
+            int recordsMax,
+            BatchHandler handler,
+            Function<List<ConsumerRecord>, ClientTracer.ProcessSpan> spans) {
         this.consumer = consumer;
         this.assigned = assigned;
+        this.recordsMax = recordsMax;
         this.handler = handler;
+        this.spans = spans;
+    }
+
+    static ConsumerProcessLoop ofRecords(Consumer consumer, AssignedPartitions assigned, RecordHandler handler) {
+        Objects.requireNonNull(handler, "handler");
+        return new ConsumerProcessLoop(
+                consumer,
+                assigned,
+                1,
+                records -> handler.handle(records.get(0)),
+                records -> consumer.startProcessSpan(records.get(0)));
+    }
+
+    static ConsumerProcessLoop ofBatches(
+            Consumer consumer, AssignedPartitions assigned, int recordsMax, BatchHandler handler) {
+        Objects.requireNonNull(handler, "handler");
+        if (recordsMax < 1) {
+            throw new IllegalArgumentException("maxRecords " + recordsMax + " is not positive");
+        }
+        return new ConsumerProcessLoop(
+                consumer,
+                assigned,
+                recordsMax,
+                records -> handler.handle(new ArrayList<>(records)),
+                consumer::startBatchSpan);
     }
 
     /** Handles records until it is stopped or fails, and closes the consumer. */
@@ -51,9 +94,14 @@ final class ConsumerProcessLoop {
         AutoCloseable closing = consumer::closeNow;
         try (closing) {
             while (!isEnding()) {
-                List<ConsumerRecord> polled = consumer.poll(POLL, 1);
-                if (!isEnding()) {
-                    polled.forEach(this::handle); // Closing leaves a record uncommitted unless this has returned.
+                PolledRecords<ConsumerRecord> polled = PolledRecords.of(consumer.poll(POLL, recordsMax));
+                polled.markUnfinished();
+                if (!polled.isEmpty() && !isEnding()) {
+                    handle(List.copyOf(polled));
+                    polled.confirm();
+                }
+                while (!sending.isEmpty() && sending.peek().sends().isDone()) {
+                    settle(sending.poll());
                 }
             }
         } catch (Exception e) {
@@ -73,23 +121,26 @@ final class ConsumerProcessLoop {
         return isStopped || sendFailure != null || thread.isInterrupted();
     }
 
-    private void handle(ConsumerRecord record) {
+    private void handle(List<ConsumerRecord> records) {
         try (HandlerSendTracker sends = HandlerSendTracker.begin()) {
-            ClientTracer.ProcessSpan span = consumer.startProcessSpan(record);
+            ClientTracer.ProcessSpan span = spans.apply(records);
             if (span == null) {
-                handler.handle(record);
+                handler.handle(records);
             } else {
-                span.run(() -> handler.handle(record));
+                span.run(() -> handler.handle(records));
             }
             if (!sends.isSettled()) {
-                sending.add(new Sending(record, sends));
+                sending.add(new Sending(firstOfEachPartition(records), sends));
             }
         } catch (Exception e) {
             throw unchecked(e);
         }
-        while (!sending.isEmpty() && sending.peek().sends().isDone()) {
-            settle(sending.poll());
-        }
+    }
+
+    private static Collection<ConsumerRecord> firstOfEachPartition(List<ConsumerRecord> records) {
+        Map<TopicPartition, ConsumerRecord> firsts = new HashMap<>();
+        records.forEach(record -> firsts.putIfAbsent(record.topicPartition(), record));
+        return firsts.values();
     }
 
     /** Waits for the sends of the handled records, and moves the positions back to those whose sends have failed. */
@@ -106,9 +157,10 @@ final class ConsumerProcessLoop {
             if (sendFailure == null) {
                 sendFailure = FutureErrors.unwrap(failed);
             }
-            ConsumerRecord record = handled.record();
-            if (assigned.isPast(record)) {
-                assigned.of(record.topicPartition()).seek(record.offset());
+            for (ConsumerRecord first : handled.firsts()) {
+                if (assigned.isPast(first)) {
+                    assigned.of(first.topicPartition()).seek(first.offset());
+                }
             }
         }
     }
@@ -121,17 +173,17 @@ final class ConsumerProcessLoop {
         return thread == Thread.currentThread();
     }
 
-    /** Ends the loop after the current record. Another thread than the loop's own waits for that, up to 30 seconds. */
+    /**
+     * Ends the loop after the handler's current call. Another thread than the loop's own waits for that, up to 30
+     * seconds, unless the handler has called {@code System.exit}.
+     */
     void stop(boolean mayWait) {
         isStopped = true;
         consumer.wakeup();
-        if (mayWait && !isOnItsThread()) {
-            ended.copy()
-                    .completeOnTimeout(null, STOP_WAIT_MS, TimeUnit.MILLISECONDS)
-                    .join();
-            if (!ended.isDone()) {
-                LOG.warn("the handler has not returned within {} ms, so its record is delivered again", STOP_WAIT_MS);
-            }
+        if (mayWait
+                && !isOnItsThread()
+                && !ApplicationThreads.await(ended, () -> ApplicationThreads.isExiting(thread), STOP_WAIT_MS)) {
+            LOG.warn("the handler has not returned within {} ms, so its records are delivered again", STOP_WAIT_MS);
         }
     }
 }

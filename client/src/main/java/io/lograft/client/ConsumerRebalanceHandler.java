@@ -114,6 +114,10 @@ final class ConsumerRebalanceHandler {
         }
     }
 
+    boolean commitsAutomatically() {
+        return autoCommitNs > 0;
+    }
+
     boolean isSubscribed() {
         return subscription != null;
     }

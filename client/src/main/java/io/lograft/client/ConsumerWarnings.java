@@ -5,6 +5,7 @@ import io.lograft.client.core.ClientWarningRateLimiter;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns when a problem has kept a consumer from reading for some time. Such a problem may still clear up, so
  * {@code poll} does not throw; without the warning it would return no records and no explanation. It also warns
- * of records that were deleted before the consumer had read them. Owned by: the
+ * of records that were deleted before the consumer had read them, or that it commits unconfirmed. Owned by: the
  * consumer's thread.
  */
 final class ConsumerWarnings {
@@ -43,6 +44,15 @@ final class ConsumerWarnings {
     void skipped(TopicPartition partition, long position, long next) {
         listener.accept("partition " + partition + ": offset " + position
                 + " does not exist any more; reading continues at " + next);
+    }
+
+    /** Warns if a close has committed records only because the application had taken them out of a poll's list. */
+    void committedUnconfirmed(ConsumerRebalanceHandler group, long recordCount) {
+        if (recordCount > 0 && group.commitsAutomatically()) {
+            listener.accept("closing commits " + Amount.of(recordCount, "record")
+                    + " of the last poll, whose handling may have failed; call commit() when you have handled a poll,"
+                    + " or use process or processBatches");
+        }
     }
 
     /** Issues the warnings that are due. {@code group} is null for a consumer without a group. */

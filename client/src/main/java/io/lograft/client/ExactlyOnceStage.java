@@ -1,8 +1,11 @@
 package io.lograft.client;
 
 import io.lograft.client.core.produce.ClientTransactionCore;
+import io.lograft.client.transport.ApplicationThreads;
 import io.lograft.client.transport.ClientTracer;
+import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.model.Backoff;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,10 +13,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +58,9 @@ public final class ExactlyOnceStage implements AutoCloseable {
     /** The offsets of this stage's last commits. */
     private final Map<TopicPartition, Long> committed = new HashMap<>();
 
+    /** The thread that has begun to run the stage; null before that. */
+    private volatile Thread runner;
+
     private int pollRecordsMax = Integer.MAX_VALUE;
 
     /**
@@ -64,11 +74,12 @@ public final class ExactlyOnceStage implements AutoCloseable {
 
     /**
      * Runs until the stage is closed or the thread is interrupted, and leaves the stage closed. Throws what the function
-     * throws, and {@link LograftException} if trying again cannot help: for example if a record is too large, or if another
+     * throws, or the failure of a record that it has sent itself, and {@link LograftException} if trying again cannot help: for example if a record is too large, or if another
      * producer has taken over the transactional id. The next run continues after the last commit.
      */
     public void run(Collection<String> topics, Function<ConsumerRecord, List<ProducerRecord>> function) {
         running.lock();
+        runner = Thread.currentThread();
         try (consumer;
                 producer) {
             if (!isStopped()) {
@@ -99,7 +110,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
         }
         try {
             producer.begin();
-            int count = sendOutputs(records, function);
+            int count = awaitingOwnSends(() -> sendOutputs(records, function));
             if (count < records.size()) {
                 offsets = offsetsAfter(records.subList(0, count));
                 rewind(records.subList(count, records.size()), offsets);
@@ -123,6 +134,18 @@ public final class ExactlyOnceStage implements AutoCloseable {
             rewind(records, Map.of());
             pause(Backoff.REQUESTS.delayMs(abortsBefore + 1));
             return false;
+        }
+    }
+
+    /** Waits for the records that the function has sent with other producers, and throws if one of them has failed. */
+    private static int awaitingOwnSends(IntSupplier calls) {
+        try (HandlerSendTracker sends = HandlerSendTracker.begin()) {
+            int count = calls.getAsInt();
+            sends.awaitUninterruptibly();
+            return count;
+        } catch (ExecutionException failed) {
+            Throwable cause = FutureErrors.unwrap(failed);
+            throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
         }
     }
 
@@ -232,20 +255,11 @@ public final class ExactlyOnceStage implements AutoCloseable {
 
     /** Returns true if this thread has got the lock of the run. */
     private boolean awaitEnd() {
-        boolean isInterrupted = Thread.interrupted();
-        try {
-            if (running.tryLock(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)) {
-                return true;
-            }
+        BooleanSupplier isOver = () -> running.tryLock() || (runner != null && ApplicationThreads.isExiting(runner));
+        if (!ApplicationThreads.await(isOver, CLOSE_WAIT_MS)) {
             LOG.warn(
                     "the stage's function has not returned within {} ms, so its transaction is aborted", CLOSE_WAIT_MS);
-        } catch (InterruptedException e) {
-            isInterrupted = true;
-        } finally {
-            if (isInterrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
-        return false;
+        return running.isHeldByCurrentThread();
     }
 }

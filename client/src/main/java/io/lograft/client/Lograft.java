@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -217,6 +218,18 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
+     * Creates an exactly-once stage with the new transactional id {@code GROUP-UUID}, for processes that have no stable
+     * name. On a secure cluster, it needs write on {@code transactional-id:GROUP-*}.
+     *
+     * <p>No later process takes this id over. So after a crash, the open transaction ends only by its timeout of one
+     * minute, and the readers of its output partitions wait for that. The cluster keeps each id for
+     * {@code transactional.id.expiration.ms} after its last use.
+     */
+    public ExactlyOnceStage stage(String group) {
+        return stage(group, Objects.requireNonNull(group, "group") + "-" + UUID.randomUUID());
+    }
+
+    /**
      * Creates an exactly-once consume-transform-produce stage. Each running instance needs its own transactional id,
      * and should keep it across restarts.
      */
@@ -312,8 +325,8 @@ public final class Lograft implements AutoCloseable {
         if (isClosing.compareAndSet(false, true)) {
             // Handlers that are still running may need the producers.
             workers.forEach(QueueConsumer::close);
-            consumers.forEach(Consumer::stopProcessing);
             stages.forEach(ExactlyOnceStage::close);
+            consumers.forEach(Consumer::stopProcessing);
             isClosed = true;
             transactionalProducers.forEach(TransactionalProducer::close);
             producers.forEach(Producer::close);

@@ -2,7 +2,6 @@ package io.lograft.client;
 
 import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatchAck;
-import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Failure;
@@ -82,12 +81,14 @@ public final class NamedProducer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
         SendResultNotifier.Future outcome = new SendResultNotifier.Future();
         append(record, sequence, outcome);
-        return HandlerSendTracker.track(outcome);
+        return producer.trackInHandler(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */
     public void send(ProducerRecord record, long sequence, SendCallback callback) {
-        append(record, sequence, new SendResultNotifier.Callback(callback));
+        SendResultNotifier.Callback outcome = new SendResultNotifier.Callback(callback);
+        append(record, sequence, outcome);
+        outcome.trackInHandler(producer);
     }
 
     private void append(ProducerRecord record, long sequence, SendResultNotifier outcome) {

@@ -28,6 +28,7 @@ final class OpenTelemetryClientTracer implements ClientTracer {
     private static final Logger LOG = LoggerFactory.getLogger(LograftTracing.class);
     private static final String PARTITION = "messaging.destination.partition.id";
     private static final String OFFSET = "messaging.lograft.offset";
+    private static final String GROUP = "messaging.consumer.group.name";
     private static final String ERROR_TYPE = "error.type";
 
     private final Tracer tracer;
@@ -72,6 +73,31 @@ final class OpenTelemetryClientTracer implements ClientTracer {
         return new Processing(span, enter(guarded(() -> within(parent, span), parent)));
     }
 
+    /** A span has only one parent, so that of a list begins a new trace, and links to each record's. */
+    @Override
+    public ProcessSpan startProcessBatch(List<Received> records) {
+        Span span = guarded(() -> batchBuilder(records).startSpan(), Span.getInvalid());
+        return new Processing(span, enter(guarded(() -> within(Context.root(), span), Context.root())));
+    }
+
+    private SpanBuilder batchBuilder(List<Received> records) {
+        Received first = records.get(0);
+        String topic = first.partition().topic();
+        boolean isOneTopic =
+                records.stream().allMatch(record -> record.partition().topic().equals(topic));
+        SpanBuilder builder = builder(
+                        "process", isOneTopic ? topic : "", SpanKind.CONSUMER, Context.root(), Context.current())
+                .setAttribute("messaging.batch.message_count", (long) records.size());
+        if (!first.group().isEmpty()) {
+            builder.setAttribute(GROUP, first.group());
+        }
+        records.stream()
+                .map(record -> spanOf(contextOf(record.headers())))
+                .filter(SpanContext::isValid)
+                .forEach(builder::addLink);
+        return builder;
+    }
+
     Context contextOf(List<RecordHeader> headers) {
         return guarded(() -> carrier.read(Context.root(), headers), Context.root());
     }
@@ -82,7 +108,7 @@ final class OpenTelemetryClientTracer implements ClientTracer {
                 .setAttribute(PARTITION, Integer.toString(record.partition().partition()))
                 .setAttribute(OFFSET, record.offset());
         if (!record.group().isEmpty()) {
-            builder.setAttribute("messaging.consumer.group.name", record.group());
+            builder.setAttribute(GROUP, record.group());
         }
         if (record.attempt() != Received.NO_ATTEMPT) {
             builder.setAttribute("messaging.lograft.attempt", (long) record.attempt());
@@ -90,14 +116,17 @@ final class OpenTelemetryClientTracer implements ClientTracer {
         return builder;
     }
 
+    /** The topic is empty for records of several topics. */
     private SpanBuilder builder(String operation, String topic, SpanKind kind, Context parent, Context related) {
-        SpanBuilder builder = tracer.spanBuilder(operation + " " + topic)
+        SpanBuilder builder = tracer.spanBuilder(topic.isEmpty() ? operation : operation + " " + topic)
                 .setSpanKind(kind)
                 .setParent(parent)
                 .setAttribute("messaging.system", "lograft")
                 .setAttribute("messaging.operation.name", operation)
-                .setAttribute("messaging.operation.type", operation)
-                .setAttribute("messaging.destination.name", topic);
+                .setAttribute("messaging.operation.type", operation);
+        if (!topic.isEmpty()) {
+            builder.setAttribute("messaging.destination.name", topic);
+        }
         SpanContext linked = spanOf(related);
         if (linked.isValid() && !linked.getSpanId().equals(spanOf(parent).getSpanId())) {
             builder.addLink(linked);

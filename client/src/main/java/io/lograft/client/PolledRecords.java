@@ -1,16 +1,21 @@
 package io.lograft.client;
 
+import io.lograft.client.transport.ApplicationThreads;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.Spliterator;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The list that a poll of a group's consumer returns. It notes which records the application has taken out, so that
- * the consumer commits none that the application has not seen. Otherwise it behaves like an ArrayList.
+ * the consumer commits none that the application has not seen. It also notes whether their handling is known to have
+ * succeeded, or known to be unfinished. Otherwise it behaves like an ArrayList.
  *
  * <p>Not thread-safe, but several threads may read it, as in a parallel stream. A note that the consumer's thread does
  * not see can only make it commit less.
@@ -25,15 +30,28 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
     private boolean hasLoop;
     /** Whether the application has asked for the size. For a program that only counts, that is all there is to see. */
     private boolean isCounted;
-    /** Whether {@link #forEach} is in its action, or was left by an exception. */
-    private boolean isInAction;
-    /** An application that changes the list decides for itself what becomes of the records. */
-    private boolean isChanged;
+    /** Whether {@link #forEach} is in its action. */
+    private boolean isInForEach;
+    /** The items as they were polled; null while the list is unchanged. */
+    private List<T> beforeChange;
+
+    /** The actions of {@code forEach} and of streams that are running now. */
+    private final AtomicInteger runningActions = new AtomicInteger();
+
+    private volatile boolean isUnfinished;
+    private volatile boolean isConfirmed;
 
     PolledRecords(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
         this.items = items;
         this.recordOf = recordOf;
         this.isSeen = new boolean[items.size()];
+    }
+
+    /** Returns the list of a poll as this class. Only that of a consumer without a group, or an empty one, is wrapped. */
+    static PolledRecords<ConsumerRecord> of(List<ConsumerRecord> polled) {
+        return polled instanceof PolledRecords<ConsumerRecord> tracked
+                ? tracked
+                : new PolledRecords<>(polled, Function.identity());
     }
 
     /** Returns the records that a loop has not reached, if the polling thread is in one or has left one early. */
@@ -42,19 +60,75 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
     }
 
     /**
-     * Returns the records that may be unhandled if the application stops now. They include the record at which a loop
-     * has ended early, because its handler may have thrown.
+     * Returns the records that may be unhandled if the application stops now. That is the whole list if its handling has
+     * failed, or is still running on another thread, because the records that were seen may only have been collected.
+     * Otherwise it is those from the record at which a loop has ended early, because its handler may have thrown.
      */
     List<ConsumerRecord> unhandled() {
+        if (isConfirmed) {
+            return List.of();
+        }
+        if (isUnfinished || isHandledByAnotherThread() || (isPolledByAnotherThread() && runningActions.get() > 0)) {
+            return unconfirmed();
+        }
         int firstUnseen = firstUnseen();
-        boolean isAllSeen = firstUnseen == isSeen.length && !isInAction;
+        boolean isAllSeen = firstUnseen == isSeen.length && !isInForEach;
         boolean isOnlyCounted = isCounted && !hasLoop && firstUnseen == 0;
         return isAllSeen || isOnlyCounted ? List.of() : recordsFrom(Math.max(0, firstUnseen - 1));
     }
 
-    /** Notes that the handler of the last record that was taken has thrown. */
-    void markFailed() {
-        isInAction = true;
+    /** Returns all records as they were polled, or none once the list is confirmed. */
+    List<ConsumerRecord> unconfirmed() {
+        return isConfirmed ? List.of() : polled().stream().map(recordOf).toList();
+    }
+
+    /** Returns true if one of the polled records matches. The search begins at the end, which is committed last. */
+    boolean hasAny(Predicate<ConsumerRecord> condition) {
+        List<T> polled = polled();
+        for (int index = polled.size() - 1; index >= 0; index--) {
+            if (condition.test(recordOf.apply(polled.get(index)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<T> polled() {
+        return beforeChange == null ? items : beforeChange;
+    }
+
+    /** Returns true if the thread that has polled is not the caller, and is still working. Any thread may call it. */
+    boolean isHandledByAnotherThread() {
+        return isSeen.length > 0 && !isConfirmed && isPolledByAnotherThread() && ApplicationThreads.isWorking(poller);
+    }
+
+    private boolean isPolledByAnotherThread() {
+        return poller != Thread.currentThread();
+    }
+
+    /** Keeps the whole list from being committed by a close, unless it is confirmed later. Any thread may call it. */
+    void markUnfinished() {
+        isUnfinished = true;
+    }
+
+    /** Notes that all records are handled: their handler has returned, or the application has asked for more. */
+    void confirm() {
+        isConfirmed = true;
+    }
+
+    /** Returns an action that notes whether the given one is running, and whether it has thrown. */
+    java.util.function.Consumer<T> watched(java.util.function.Consumer<? super T> action) {
+        return item -> {
+            runningActions.incrementAndGet();
+            try {
+                action.accept(item);
+            } catch (Throwable e) {
+                markUnfinished();
+                throw e;
+            } finally {
+                runningActions.decrementAndGet();
+            }
+        };
     }
 
     private int firstUnseen() {
@@ -65,8 +139,9 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
         return index;
     }
 
+    /** An application that changes the list decides for itself what becomes of the records. */
     private List<ConsumerRecord> recordsFrom(int index) {
-        return isChanged || index == isSeen.length
+        return beforeChange != null || index == isSeen.length
                 ? List.of()
                 : items.subList(index, isSeen.length).stream().map(recordOf).toList();
     }
@@ -108,7 +183,7 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
     @Override
     public Spliterator<T> spliterator() {
         noteLoop();
-        return super.spliterator();
+        return new WatchedSpliterator(super.spliterator());
     }
 
     private void noteLoop() {
@@ -119,10 +194,11 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     @Override
     public void forEach(java.util.function.Consumer<? super T> action) {
+        java.util.function.Consumer<T> watched = watched(action);
         for (T item : this) {
-            isInAction = true;
-            action.accept(item);
-            isInAction = false;
+            isInForEach = true;
+            watched.accept(item);
+            isInForEach = false;
         }
     }
 
@@ -134,27 +210,68 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     @Override
     public T set(int index, T item) {
-        isChanged = true;
+        noteChange();
         return items.set(index, item);
     }
 
     @Override
     public void add(int index, T item) {
-        isChanged = true;
+        noteChange();
         modCount++;
         items.add(index, item);
     }
 
     @Override
     public T remove(int index) {
-        isChanged = true;
+        noteChange();
         modCount++;
         return items.remove(index);
+    }
+
+    private void noteChange() {
+        if (beforeChange == null) {
+            beforeChange = new ArrayList<>(items);
+        }
     }
 
     /** Prints the records, which is not taken as having seen them. */
     @Override
     public String toString() {
         return items.toString();
+    }
+
+    /** Lets the list learn of an exception in a stream. */
+    private final class WatchedSpliterator implements Spliterator<T> {
+        private final Spliterator<T> source;
+
+        WatchedSpliterator(Spliterator<T> source) {
+            this.source = source;
+        }
+
+        @Override
+        public boolean tryAdvance(java.util.function.Consumer<? super T> action) {
+            return source.tryAdvance(watched(action));
+        }
+
+        @Override
+        public void forEachRemaining(java.util.function.Consumer<? super T> action) {
+            source.forEachRemaining(watched(action));
+        }
+
+        @Override
+        public Spliterator<T> trySplit() {
+            Spliterator<T> half = source.trySplit();
+            return half == null ? null : new WatchedSpliterator(half);
+        }
+
+        @Override
+        public long estimateSize() {
+            return source.estimateSize();
+        }
+
+        @Override
+        public int characteristics() {
+            return source.characteristics();
+        }
     }
 }

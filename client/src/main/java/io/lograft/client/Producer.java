@@ -138,16 +138,19 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         SendResultNotifier.Future outcome = new SendResultNotifier.Future();
         append(record, outcome);
-        return HandlerSendTracker.track(outcome);
+        return trackInHandler(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */
     public void send(ProducerRecord record, SendCallback callback) {
-        append(record, new SendResultNotifier.Callback(callback));
+        SendResultNotifier.Callback outcome = new SendResultNotifier.Callback(callback);
+        append(record, outcome);
+        outcome.trackInHandler(this);
     }
 
     /**
      * Sends all pending records, and waits until each is acknowledged or has failed. Check their futures for errors.
+     * An interrupt does not end the wait, which the delivery timeout limits.
      * Throws IllegalStateException on the thread that runs callbacks.
      */
     public void flush() {
@@ -244,6 +247,19 @@ public final class Producer implements AutoCloseable {
         if (session.isInLoop()) {
             throw new IllegalStateException("a callback must not wait for the producer that runs it");
         }
+    }
+
+    /** Makes this thread's handler, if it runs one, wait for a send. Returns the future for the application. */
+    <T> CompletableFuture<T> trackInHandler(CompletableFuture<T> sent) {
+        return HandlerSendTracker.isTracking()
+                ? HandlerSendTracker.track(
+                        session.loop().failAtEnd(sent, () -> new LograftException(ClientLoop.CLOSED)))
+                : sent;
+    }
+
+    /** Returns true if the connection's network thread has ended, so that no pending record is sent any more. */
+    boolean hasLostItsLoop() {
+        return session.loop().hasEnded();
     }
 
     void append(ProducerRecord given, SendResultNotifier outcome) {

@@ -28,7 +28,7 @@ final class ProducerExitFlusher {
         /** Records that are sent after a completed flush come from a thread that still takes care of them. */
         long unacknowledgedCount() {
             Producer.Stats stats = producer.stats();
-            return stats.failed() - failedBefore + (done.isDone() ? 0 : stats.waiting());
+            return stats.failed() - failedBefore + (done.isDone() && !producer.hasLostItsLoop() ? 0 : stats.waiting());
         }
     }
 

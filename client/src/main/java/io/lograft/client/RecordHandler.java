@@ -10,7 +10,7 @@ package io.lograft.client;
 @FunctionalInterface
 public interface RecordHandler {
     /**
-     * Handles the record. A return lets the consumer commit it, once the futures that the handler has got from the
+     * Handles the record. A return lets the consumer commit it, once the handler's sends with the
      * SDK's producers have succeeded. An exception ends {@link Consumer#process}, and the record is delivered again.
      */
     void handle(ConsumerRecord record) throws Exception;

@@ -2,6 +2,7 @@ package io.lograft.client;
 
 import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatchAck;
+import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.model.Failure;
 import java.util.concurrent.CompletableFuture;
@@ -52,11 +53,22 @@ interface SendResultNotifier extends ProducedRecordCallback {
         private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 
         private final SendCallback callback;
+        /** Completes when the callback has run; null outside a handler. */
+        private final CompletableFuture<Void> called =
+                HandlerSendTracker.isTracking() ? new CompletableFuture<>() : null;
+
         private ProducerRecordCounters counts;
         private long timestampMs;
 
         Callback(SendCallback callback) {
             this.callback = callback;
+        }
+
+        /** Makes the handler that has sent the record wait for the callback. A failure is the callback's to handle. */
+        void trackInHandler(Producer producer) {
+            if (called != null) {
+                var unused = producer.trackInHandler(called);
+            }
         }
 
         @Override
@@ -88,6 +100,12 @@ interface SendResultNotifier extends ProducedRecordCallback {
                 // The other records of the batch need their outcomes, also after a failed assertion, or a checked
                 // exception of a callback in Kotlin.
                 LOG.error("a send callback threw", e);
+                if (called != null && failure != null) {
+                    called.completeExceptionally(failure);
+                }
+            }
+            if (called != null) {
+                called.complete(null);
             }
         }
     }

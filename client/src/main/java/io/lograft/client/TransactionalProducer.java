@@ -131,7 +131,8 @@ public final class TransactionalProducer implements AutoCloseable {
     private void sendOrFail(ProducerRecord record, SendCallback callback) {
         boolean isTaken = false;
         try {
-            producer.send(record, callback);
+            // A handler does not wait for this record, because the commit of the transaction does.
+            producer.append(record, new SendResultNotifier.Callback(callback));
             isTaken = true;
         } finally {
             if (!isTaken) {

@@ -74,9 +74,9 @@ class ConsumerApplicationTest {
                 new Use("a loop that throws", 4, records -> loop(records, 4)),
                 new Use("a loop that throws at once", 0, records -> loop(records, 0)),
                 new Use("a loop that is left at its last record", 10, records -> loop(records, 9)),
-                new Use("forEach that throws", 4, records -> records.forEach(record -> failAt(record, 4))),
-                new Use("forEach that throws last", 9, records -> records.forEach(record -> failAt(record, 9))),
-                new Use("a stream that throws", 4, records -> records.stream().forEach(record -> failAt(record, 4))),
+                new Use("forEach that throws", 0, records -> records.forEach(record -> failAt(record, 4))),
+                new Use("forEach that throws last", 0, records -> records.forEach(record -> failAt(record, 9))),
+                new Use("a stream that throws", 0, records -> records.stream().forEach(record -> failAt(record, 4))),
                 new Use(
                         "a parallel stream",
                         10,
@@ -85,6 +85,23 @@ class ConsumerApplicationTest {
                     for (int i = 0; i < records.size(); i++) {
                         failAt(records.get(i), 4);
                     }
+                }),
+                new Use(
+                        "a stream that throws last",
+                        0,
+                        records -> records.stream().forEach(record -> failAt(record, 9))),
+                new Use(
+                        "a parallel stream that throws",
+                        0,
+                        records -> records.parallelStream().forEach(record -> failAt(record, 9))),
+                new Use(
+                        "a stream that stops early",
+                        4,
+                        records -> assertThat(records.stream().anyMatch(record -> record.offset() == 4))
+                                .isTrue()),
+                new Use("forEach that throws after a filter", 0, records -> {
+                    records.removeIf(record -> record.offset() % 2 == 0);
+                    records.forEach(record -> failAt(record, 9));
                 }),
                 new Use("a copy", 10, records -> loop(new ArrayList<>(records), -1)),
                 new Use("a count", 10, records -> assertThat(records.size()).isEqualTo(10)),
@@ -130,7 +147,7 @@ class ConsumerApplicationTest {
     }
 
     static Stream<Use> loopsThatThrowAtTheFifthRecord() {
-        return uses().filter(use -> use.committed() == 4);
+        return uses().filter(use -> use.name().matches("(a loop|forEach|a stream|an index) that throws"));
     }
 
     @ParameterizedTest

@@ -384,6 +384,7 @@ class ConsumerGroupTest {
         produce("orders", 1, 10);
         Consumer consumer = cluster.consumer("billing").subscribe("orders");
         readAll(consumer, 10);
+        assertThat(consumer.poll(Duration.ZERO)).as("confirms the last list").isEmpty();
         CompletableFuture<Void> closed;
         FakeCluster brokers = fake;
         // So that the commit is not answered before the callback is there.

@@ -259,6 +259,25 @@ class LograftTracingTest {
         assertThat(failures).hasPositiveValue();
     }
 
+    @Test
+    void theSpanOfAListLinksToEachRecord() {
+        send(ORDER);
+        send(ORDER.withTextHeader("traceparent", OTHER_PARENT));
+        Consumer consumer = reader();
+        List<String> current = new ArrayList<>();
+
+        consumer.processBatches(10, records -> {
+            current.add(Span.current().getSpanContext().getSpanId());
+            if (records.get(records.size() - 1).offset() == 1) {
+                consumer.close();
+            }
+        });
+
+        assertThat(spans("process orders")).extracting(SpanData::getSpanId).isEqualTo(current);
+        assertThat(spans("process orders").stream().flatMap(span -> linkedTraces(span).stream()))
+                .containsExactly(spans("send orders").get(0).getTraceId(), OTHER_TRACE);
+    }
+
     private static <T> T failingIn(String name, Class<T> type, T working, AtomicInteger failures) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, given) -> {
             if (method.getName().equals(name)) {

@@ -201,16 +201,12 @@ public final class QueueConsumer implements AutoCloseable {
      * closed, by another thread or by a handler. An interrupt of the calling thread closes the worker too.
      */
     public void process(int concurrency, QueueHandler handler) {
-        runHandlers(concurrency, QueueConsumerHandlerThreads.awaitingSends(handler));
-    }
-
-    private void runHandlers(int concurrency, QueueHandler handler) {
         if (concurrency < 1) {
             throw new IllegalArgumentException("concurrency " + concurrency + " is not positive");
         }
         QueueWorkerRuntime running = subscribed();
-        QueueConsumerHandlerThreads threads =
-                new QueueConsumerHandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), traced(handler));
+        QueueConsumerHandlerThreads threads = new QueueConsumerHandlerThreads(
+                queue, running, () -> take(1, WAIT_MS_MAX), traced(QueueConsumerHandlerThreads.awaitingSends(handler)));
         synchronized (this) {
             if (handlers != null) {
                 throw new IllegalStateException("the worker processes records already");
@@ -248,7 +244,7 @@ public final class QueueConsumer implements AutoCloseable {
      * records are in progress at once.
      */
     public void processAsync(int concurrency, AsyncQueueHandler handler) {
-        runHandlers(concurrency, QueueConsumerHandlerThreads.awaiting(handler));
+        process(concurrency, QueueConsumerHandlerThreads.awaiting(handler));
     }
 
     public boolean isClosed() {

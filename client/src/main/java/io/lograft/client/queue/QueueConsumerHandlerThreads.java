@@ -1,5 +1,6 @@
 package io.lograft.client.queue;
 
+import io.lograft.client.transport.ApplicationThreads;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.HandlerSendTracker;
 import io.lograft.client.transport.queue.QueueWorkerRuntime;
@@ -9,7 +10,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -104,16 +104,25 @@ final class QueueConsumerHandlerThreads {
         try {
             List<Delivery> taken;
             do {
-                taken = deliveries.take();
+                taken = take();
                 taken.forEach(this::handle);
             } while (!taken.isEmpty() || !runtime.isStopping());
-        } catch (InterruptedException | RuntimeException | Error e) {
+        } catch (RuntimeException | Error e) {
             failure.compareAndSet(null, e);
             requestStop();
         } finally {
             if (runningCount.decrementAndGet() == 0) {
                 ended.complete(null);
             }
+        }
+    }
+
+    private List<Delivery> take() {
+        try {
+            return deliveries.take();
+        } catch (InterruptedException late) {
+            // It was meant for a handler that has ended since, or comes from a close, which has stopped the runtime.
+            return List.of();
         }
     }
 
@@ -155,8 +164,13 @@ final class QueueConsumerHandlerThreads {
         return ended;
     }
 
+    /** Waits for the running handlers, except for those that have called {@code System.exit}. */
     void await(long waitMs) {
-        ended.copy().completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS).join();
+        ApplicationThreads.await(ended, () -> threads.stream().allMatch(QueueConsumerHandlerThreads::isOver), waitMs);
+    }
+
+    private static boolean isOver(Thread thread) {
+        return !thread.isAlive() || ApplicationThreads.isExiting(thread);
     }
 
     void interrupt() {

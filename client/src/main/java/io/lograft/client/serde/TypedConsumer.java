@@ -58,6 +58,15 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
     }
 
     /**
+     * Calls the handler for each list of records, like {@link Consumer#processBatches}. A record that cannot be
+     * deserialized ends it with {@link DeserializationException}, after the records before it were handled.
+     */
+    public void processBatches(int maxRecords, TypedBatchHandler<K, V> handler) {
+        Objects.requireNonNull(handler, "handler");
+        consumer.processBatches(maxRecords, new DeserializingBatchHandler<>(consumer, this::decode, handler));
+    }
+
+    /**
      * Polls like {@link Consumer#poll}, and deserializes the records. If one cannot be deserialized, those before it
      * are returned first, and the next poll throws {@link DeserializationException}. Other partitions can still be
      * polled after that.

@@ -25,7 +25,9 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The single event loop thread of an SDK connection. It does the network I/O, runs callbacks and timers, and owns the
@@ -49,13 +51,16 @@ public final class ClientLoop implements AutoCloseable {
     /** Each completes a future that the loop has not completed yet. */
     private final Set<Runnable> endings = ConcurrentHashMap.newKeySet();
 
+    private final ClientLoopExitWatcher exitWatcher = new ClientLoopExitWatcher(this::end);
+
     private volatile boolean hasEnded;
 
     public ClientLoop() {
         boolean isEpoll = Epoll.isAvailable();
         DefaultThreadFactory threads = new DefaultThreadFactory("lograft-client", true);
+        ThreadFactory watched = task -> exitWatcher.watch(threads.newThread(task));
         group = new MultiThreadIoEventLoopGroup(
-                1, threads, isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                1, watched, isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         loop = group.next();
         sockets = isEpoll ? EpollSocketChannel::new : NioSocketChannel::new;
     }
@@ -84,7 +89,15 @@ public final class ClientLoop implements AutoCloseable {
      * and timers, so every future that an application may wait for must pass through here.
      */
     public <T> CompletableFuture<T> orAtEnd(CompletableFuture<T> future, T atEnd) {
-        Runnable ending = () -> future.complete(atEnd);
+        return endWith(future, () -> future.complete(atEnd));
+    }
+
+    /** Returns the future, and fails it if the loop stops first. */
+    public <T> CompletableFuture<T> failAtEnd(CompletableFuture<T> future, Supplier<Throwable> failure) {
+        return endWith(future, () -> future.completeExceptionally(failure.get()));
+    }
+
+    private <T> CompletableFuture<T> endWith(CompletableFuture<T> future, Runnable ending) {
         endings.add(ending);
         future.whenComplete((result, failure) -> endings.remove(ending));
         if (hasEnded) {
@@ -96,6 +109,11 @@ public final class ClientLoop implements AutoCloseable {
     /** Returns the future, and completes it with {@link #CLOSED} if the loop stops first. */
     public <R> CompletableFuture<ClientRpcSender.Reply<R>> orClosed(CompletableFuture<ClientRpcSender.Reply<R>> reply) {
         return orAtEnd(reply, ClientRpcSender.Reply.failed(CLOSED));
+    }
+
+    /** Returns true once the loop is closed, or a callback has called {@code System.exit} on it. */
+    public boolean hasEnded() {
+        return hasEnded;
     }
 
     /** Returns true if the caller runs on the client loop's thread, where nothing may block. */
@@ -150,6 +168,11 @@ public final class ClientLoop implements AutoCloseable {
         if (!isInLoop()) {
             ended.awaitUninterruptibly(500);
         }
+        exitWatcher.close();
+        end();
+    }
+
+    private void end() {
         hasEnded = true;
         endings.forEach(Runnable::run);
     }

@@ -16,6 +16,9 @@ public interface ClientTracer {
     /** Starts the span of a handler, and makes it the current one of this thread until it is closed. */
     ProcessSpan startProcess(Received record);
 
+    /** Works like {@link #startProcess} for a handler that gets a list, which is not empty. */
+    ProcessSpan startProcessBatch(List<Received> records);
+
     /**
      * A record that a handler is about to get.
      *

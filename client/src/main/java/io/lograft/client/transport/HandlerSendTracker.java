@@ -18,12 +18,28 @@ import java.util.concurrent.TimeoutException;
 public final class HandlerSendTracker implements AutoCloseable {
     private static final ThreadLocal<HandlerSendTracker> CURRENT = new ThreadLocal<>();
 
-    private final Deque<TrackedFuture<?>> sends = new ArrayDeque<>();
+    private final Deque<Send> sends = new ArrayDeque<>();
+    /** The tracker of the handler that has called this one's; null if there is none. */
+    private final HandlerSendTracker outer = CURRENT.get();
 
-    /** A future that records whether the handler has waited for it, and which stages depend on it. */
+    /**
+     * One send. The application may cancel or complete its future, so that one does not tell the outcome.
+     *
+     * @param outcome completes with null if the record is written, and otherwise with the failure
+     * @param given the application's future
+     */
+    private record Send(CompletableFuture<Throwable> outcome, TrackedFuture<?> given) {
+        boolean isSettled() {
+            return outcome.isDone() && (outcome.join() == null || (given.hasFailureOfSend && given.isObserved));
+        }
+    }
+
+    /** A future that records whether the handler has got its result, and which stages depend on it. */
     private static final class TrackedFuture<T> extends CompletableFuture<T> {
         private final Queue<TrackedFuture<?>> dependents = new ConcurrentLinkedQueue<>();
         private volatile boolean isObserved;
+        /** True if the send's own failure has completed this future, and not a cancellation or a timeout. */
+        private volatile boolean hasFailureOfSend;
 
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
@@ -40,20 +56,26 @@ public final class HandlerSendTracker implements AutoCloseable {
 
         @Override
         public T get() throws InterruptedException, ExecutionException {
-            isObserved = true;
-            return super.get();
+            try {
+                return super.get();
+            } catch (ExecutionException failed) {
+                isObserved = true;
+                throw failed;
+            }
         }
 
         @Override
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-            isObserved = true;
-            return super.get(timeout, unit);
+            try {
+                return super.get(timeout, unit);
+            } catch (ExecutionException failed) {
+                isObserved = true;
+                throw failed;
+            }
         }
 
-        /**
-         * Waits for completion. Returns false for a failure that the handler has neither observed nor recovered from.
-         */
-        boolean succeedsOrIsHandled() throws InterruptedException {
+        /** Waits for the dependent stages. Returns true if the handler has observed the failure, or recovered from it. */
+        boolean isHandled() throws InterruptedException {
             Deque<TrackedFuture<?>> stages = new ArrayDeque<>();
             for (TrackedFuture<?> stage = this; stage != null; stage = stages.poll()) {
                 if (stage.isObserved || stage.succeeds()) {
@@ -72,10 +94,6 @@ public final class HandlerSendTracker implements AutoCloseable {
                 return false;
             }
         }
-
-        boolean isSettled() {
-            return isObserved || (isDone() && !isCompletedExceptionally());
-        }
     }
 
     private HandlerSendTracker() {}
@@ -85,6 +103,11 @@ public final class HandlerSendTracker implements AutoCloseable {
         HandlerSendTracker begun = new HandlerSendTracker();
         CURRENT.set(begun);
         return begun;
+    }
+
+    /** Returns true if this thread runs a handler. */
+    public static boolean isTracking() {
+        return CURRENT.get() != null;
     }
 
     /** Tracks a send, and returns the future for the application. Outside a handler, returns the given one. */
@@ -97,17 +120,25 @@ public final class HandlerSendTracker implements AutoCloseable {
             current.sends.removeFirst();
         }
         TrackedFuture<T> tracked = new TrackedFuture<>();
-        var unused = sent.handle(
-                (value, failure) -> failure == null ? tracked.complete(value) : tracked.completeExceptionally(failure));
-        current.sends.addLast(tracked);
+        CompletableFuture<Throwable> outcome = sent.handle((value, failure) -> {
+            if (failure == null) {
+                tracked.complete(value);
+            } else {
+                tracked.hasFailureOfSend = tracked.completeExceptionally(failure);
+            }
+            return failure;
+        });
+        current.sends.addLast(new Send(outcome, tracked));
         return tracked;
     }
 
-    /** Waits for the sends that the handler has not waited for itself, and throws the first unhandled failure. */
+    /** Waits until each send is written or has failed, and throws the first failure that the handler has not handled. */
     public void await() throws InterruptedException, ExecutionException {
-        for (TrackedFuture<?> send : sends) {
-            if (!send.succeedsOrIsHandled()) {
-                send.get();
+        for (Send send : sends) {
+            Throwable failure = send.outcome().get();
+            if (failure != null
+                    && !(send.given().hasFailureOfSend && send.given().isHandled())) {
+                throw new ExecutionException(failure);
             }
         }
     }
@@ -131,18 +162,22 @@ public final class HandlerSendTracker implements AutoCloseable {
         }
     }
 
-    /** Returns true if each send is written, or the handler has waited for it. */
+    /** Returns true if each send is written, or the handler has seen its failure. */
     public boolean isSettled() {
-        return sends.isEmpty() || sends.stream().allMatch(TrackedFuture::isSettled);
+        return sends.isEmpty() || sends.stream().allMatch(Send::isSettled);
     }
 
     /** Returns true if each send is written or has failed. */
     public boolean isDone() {
-        return sends.stream().allMatch(TrackedFuture::isDone);
+        return sends.stream().allMatch(send -> send.outcome().isDone());
     }
 
     @Override
     public void close() {
-        CURRENT.remove();
+        if (outer == null) {
+            CURRENT.remove();
+        } else {
+            CURRENT.set(outer);
+        }
     }
 }

@@ -150,7 +150,7 @@ public final class Session implements AutoCloseable {
         if (owner != null) {
             return;
         }
-        CompletableFuture<List<ManagedChannel>> ended = new CompletableFuture<>();
+        CompletableFuture<List<ManagedChannel>> ended = loop.orAtEnd(new CompletableFuture<>(), List.of());
         loop.execute(() -> {
             metadata.close();
             ended.complete(connections.close());

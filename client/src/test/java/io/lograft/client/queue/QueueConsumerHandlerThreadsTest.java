@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.client.transport.HandlerSendTracker;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +52,26 @@ class QueueConsumerHandlerThreadsTest {
         assertThatThrownBy(() -> sendAndFail(sent -> sent.thenApply(String::length)))
                 .hasMessage("too large");
         assertThatThrownBy(() -> sendAndFail(sent -> sent.exceptionallyCompose(CompletableFuture::failedFuture)))
+                .hasMessage("too large");
+    }
+
+    @Test
+    void aHandlerThatStopsWaitingHasNotSeenTheFailure() {
+        assertThatThrownBy(() -> sendAndFail(sent -> {
+                    assertThatThrownBy(() -> sent.get(0, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+                    return sent;
+                }))
+                .hasMessage("too large");
+        assertThatThrownBy(() -> sendAndFail(sent -> {
+                    Thread.currentThread().interrupt();
+                    assertThatThrownBy(sent::get).isInstanceOf(InterruptedException.class);
+                    return sent;
+                }))
+                .hasMessage("too large");
+        assertThatThrownBy(() -> sendAndFail(sent -> {
+                    sent.complete("as completeOnTimeout does");
+                    return sent;
+                }))
                 .hasMessage("too large");
     }
 

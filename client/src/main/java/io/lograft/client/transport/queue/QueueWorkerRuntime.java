@@ -60,6 +60,7 @@ public final class QueueWorkerRuntime {
     private boolean isPollQueued;
     private boolean isStopping;
     private boolean isWoken;
+    private boolean isLoopEnded;
     private int lateTakers;
     private Failure failure;
 
@@ -213,7 +214,10 @@ public final class QueueWorkerRuntime {
     /** Waits up to this long for confirmations, and then ends the sessions, which releases the unsettled records. */
     public void close(long timeoutMs) {
         stop();
+        CompletableFuture<Void> loopEnd = session.loop().orAtEnd(new CompletableFuture<>(), null);
+        var unused = loopEnd.thenRun(this::loopEnded);
         awaitConfirmations(timeoutMs);
+        loopEnd.cancel(false);
         onLoop(() -> {
             stopWatching();
             synchronized (this) {
@@ -232,22 +236,32 @@ public final class QueueWorkerRuntime {
 
     /**
      * Waits for pending settlements and requests. Records in flight would be charged an attempt if the session ended
-     * now.
+     * now, and handled ones would be delivered again, so an interrupt does not end the wait.
      */
     private synchronized void awaitConfirmations(long timeoutMs) {
         long startMs = ClientLoop.nowMs();
-        try {
-            for (long nowMs = startMs; ; nowMs = ClientLoop.nowMs()) {
-                long graceMs = core.isRequesting(nowMs) ? Math.min(timeoutMs, RESPONSE_GRACE_MS) : 0;
-                long leftMs = startMs + (core.isConfirmed() ? graceMs : timeoutMs) - nowMs;
-                if (leftMs <= 0) {
-                    return;
-                }
-                wait(leftMs);
+        boolean isInterrupted = false;
+        for (long nowMs = startMs; ; nowMs = ClientLoop.nowMs()) {
+            long graceMs = core.isRequesting(nowMs) ? Math.min(timeoutMs, RESPONSE_GRACE_MS) : 0;
+            long leftMs = startMs + (core.isConfirmed() ? graceMs : timeoutMs) - nowMs;
+            if (leftMs <= 0 || isLoopEnded) {
+                break;
             }
-        } catch (InterruptedException e) {
+            try {
+                wait(leftMs);
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** No response can come any more. */
+    private synchronized void loopEnded() {
+        isLoopEnded = true;
+        notifyAll();
     }
 
     // ---- the client's loop

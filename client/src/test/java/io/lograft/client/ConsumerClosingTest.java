@@ -1,0 +1,247 @@
+package io.lograft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.client.fake.FakeCluster;
+import io.lograft.client.serde.Serdes;
+import io.lograft.client.serde.TypedConsumer;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Flow;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What each way of closing does with a poll that the application has not confirmed. The topic has ten records. */
+@Timeout(60)
+class ConsumerClosingTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Duration SHORT = Duration.ofMillis(20);
+
+    private final FakeCluster fake = new FakeCluster(1);
+    private final Lograft cluster = Lograft.connect(fake.bootstrap());
+    private final Consumer consumer = cluster.consumer("billing");
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final ExecutorService other = Executors.newSingleThreadExecutor();
+
+    @BeforeEach
+    void writeOneBatch() {
+        fake.createTopic("orders", 1);
+        try (Producer producer = cluster.producer(ProducerOptions.builder()
+                .linger(Duration.ofSeconds(10))
+                .lingerMin(Duration.ofSeconds(10))
+                .build())) {
+            for (int i = 0; i < 10; i++) {
+                producer.send(ProducerRecord.of("orders", "order " + i));
+            }
+        }
+        consumer.subscribe("orders").onWarning(warnings::add);
+    }
+
+    @AfterEach
+    void close() {
+        Thread.interrupted();
+        other.shutdownNow();
+        cluster.close();
+        fake.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"the consumer", "the connection", "unsubscribe", "with an interrupt"})
+    void theThreadThatHasPolledCommitsWhatItHasSeenAndIsWarned(String way) {
+        copyOfFirstPoll();
+
+        close(way);
+
+        assertCommitted(10, "closing commits 10 records");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"poll", "commit", "commitAsync"})
+    void aConfirmedListCausesNoWarning(String call) {
+        copyOfFirstPoll();
+        switch (call) {
+            case "poll" -> consumer.poll(Duration.ZERO);
+            case "commit" -> consumer.commit();
+            default -> consumer.commitAsync().join();
+        }
+
+        closeInAnotherThread("the consumer");
+
+        assertCommitted(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"the consumer", "the connection"})
+    void anotherThreadCommitsNothingOfAListThatIsBeingHandled(String way) {
+        copyOfFirstPoll();
+
+        closeInAnotherThread(way);
+
+        assertCommitted(0);
+    }
+
+    @Test
+    void anotherThreadCommitsNothingOfATypedListThatIsBeingHandled() {
+        TypedConsumer<String, String> typed = new TypedConsumer<>(consumer, Serdes.string(), Serdes.string());
+        firstOf(() -> typed.poll(SHORT)).clear();
+
+        closeInAnotherThread("the consumer");
+
+        assertCommitted(0);
+    }
+
+    @Test
+    void anotherThreadDoesNotCommitTheRecordOfARunningLoop() {
+        for (ConsumerRecord record : consumer.records()) {
+            if (record.offset() == 4) {
+                closeInAnotherThread("the consumer");
+            }
+        }
+
+        assertCommitted(4);
+    }
+
+    @Test
+    void aPollDuringAnotherThreadsCloseConfirmsTheList() throws InterruptedException {
+        copyOfFirstPoll();
+        Thread closer = new Thread(cluster::close);
+        closer.start();
+        while (!consumer.isEnding()) {
+            Thread.onSpinWait();
+        }
+
+        assertThatThrownBy(() -> consumer.poll(SHORT)).hasMessage("the consumer is closed");
+        closer.join();
+
+        assertCommitted(10);
+    }
+
+    @Test
+    void theListOfAThreadThatHasEndedIsCommitted() throws InterruptedException {
+        Thread poller = new Thread(this::copyOfFirstPoll);
+        poller.start();
+        poller.join();
+
+        consumer.close();
+
+        assertCommitted(10, "closing commits 10 records");
+    }
+
+    @Test
+    void theListOfAnExecutorsFinishedTaskIsCommitted() {
+        CompletableFuture.runAsync(this::copyOfFirstPoll, other).join();
+
+        consumer.close();
+
+        assertCommitted(10, "closing commits 10 records");
+    }
+
+    @Test
+    void aStreamOfAllRecordsThatThrowsLeavesItsRecord() {
+        assertThatThrownBy(() -> StreamSupport.stream(consumer.records().spliterator(), false)
+                        .anyMatch(record -> 100 / (record.offset() - 4) == 0))
+                .isInstanceOf(ArithmeticException.class);
+
+        consumer.close();
+
+        assertCommitted(4);
+    }
+
+    @Test
+    void anActionOfAllRecordsThatClosesTheConsumerCommitsItsRecord() {
+        consumer.records().forEach(record -> {
+            if (record.offset() == 4) {
+                consumer.close();
+            }
+        });
+
+        assertCommitted(5, "closing commits 1 record ");
+    }
+
+    @Test
+    void noRecordAfterASubscribersCancellationIsCommitted() {
+        CompletableFuture<Thread> publisher = new CompletableFuture<>();
+        consumer.publisher().subscribe(new Flow.Subscriber<>() {
+            private Flow.Subscription subscription;
+
+            @Override
+            public void onSubscribe(Flow.Subscription given) {
+                subscription = given;
+                given.request(Long.MAX_VALUE);
+            }
+
+            @Override
+            public void onNext(ConsumerRecord record) {
+                if (record.offset() == 4) {
+                    subscription.cancel();
+                    publisher.complete(Thread.currentThread());
+                }
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                publisher.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onComplete() {}
+        });
+        while (publisher.join().isAlive()) {
+            Thread.onSpinWait();
+        }
+
+        assertCommitted(5, "closing commits 1 record ");
+    }
+
+    private void copyOfFirstPoll() {
+        assertThat(new ArrayList<>(firstOf(() -> consumer.poll(SHORT)))).hasSize(10);
+    }
+
+    private static <T> List<T> firstOf(Supplier<List<T>> poll) {
+        List<T> records = List.of();
+        while (records.isEmpty()) {
+            records = poll.get();
+        }
+        return records;
+    }
+
+    private void closeInAnotherThread(String way) {
+        CompletableFuture.runAsync(() -> close(way), other).join();
+    }
+
+    private void close(String way) {
+        switch (way) {
+            case "the consumer" -> consumer.close();
+            case "unsubscribe" -> consumer.unsubscribe();
+            case "the connection" -> cluster.close();
+            default -> {
+                Thread.currentThread().interrupt();
+                cluster.close();
+                assertThat(Thread.interrupted()).isTrue();
+            }
+        }
+    }
+
+    private void assertCommitted(long offset) {
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(offset);
+        assertThat(warnings).isEmpty();
+    }
+
+    private void assertCommitted(long offset, String warning) {
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(offset);
+        assertThat(warnings).singleElement().asString().startsWith(warning);
+    }
+}
