@@ -52,6 +52,10 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
     private final SubscribeStartOffsets startOffsets;
+    /** Empty without a group. */
+    private final SubscribeOffsetGaps gaps = new SubscribeOffsetGaps();
+
+    private final SubscribeGapCommitter gapCommits;
     private final EmbeddedConsumerMemoryBudget.ConsumerMemory memory;
     private final ForwardedRequestTracker forwarded;
     private final Runnable closed;
@@ -59,7 +63,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     private long checkedNs = System.nanoTime();
     /** The partitions announced to a client without a group. */
     private final Set<TopicPartition> announced = new HashSet<>();
-    /** Null with a group. */
+    /** Null until reading begins. */
     private AssignmentListener listener;
 
     /** Null unless the stream reads until the end. */
@@ -82,6 +86,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         this.consumer = client.cluster()
                 .consumerWithin(memory, Optional.of(start.getGroup()).filter(name -> !name.isEmpty()), options);
         this.startOffsets = new SubscribeStartOffsets(consumer, start);
+        this.gapCommits = new SubscribeGapCommitter(consumer, gaps, start.getTransactional());
     }
 
     static ConsumerOptions options(
@@ -94,7 +99,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
                         switch (start.getOffsetReset()) {
                             // The consumer would commit the latest offset before the start time is looked up.
                             case OFFSET_RESET_LATEST ->
-                                start.hasStartTimeMs() ? OffsetReset.EARLIEST : OffsetReset.LATEST;
+                                start.hasStartTimeMs() ? OffsetReset.EARLIEST : OffsetReset.FROM_NOW_ON;
                             case OFFSET_RESET_ERROR -> OffsetReset.ERROR;
                             case OFFSET_RESET_EARLIEST, OFFSET_RESET_UNSPECIFIED, UNRECOGNIZED -> OffsetReset.EARLIEST;
                         })
@@ -115,8 +120,8 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         if (start.getWarnings()) {
             consumer.onWarning(partitions::warn);
         }
+        listener = partitions;
         if (start.getGroup().isEmpty()) {
-            listener = partitions;
             Map<TopicPartition, Long> offsets = assign();
             if (start.getUntilEnd()) {
                 end = new SubscribeEndTracker(consumer, start, group, offsets.keySet());
@@ -182,7 +187,9 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             @Override
             public void onAssigned(Set<TopicPartition> assigned) {
                 try {
-                    partitions.assigned(startOffsets.inGroup(assigned));
+                    Map<TopicPartition, Long> offsets = startOffsets.inGroup(assigned);
+                    gaps.assigned(offsets);
+                    partitions.assigned(offsets);
                 } catch (LograftException e) {
                     partitions.failed(e);
                 }
@@ -191,13 +198,24 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             @Override
             public void onRevoked(Set<TopicPartition> revoked) {
                 partitions.revoked(revoked);
+                commitGaps(() -> gapCommits.commitBeforeRelease(revoked));
+                gaps.removed(revoked);
             }
 
             @Override
             public void onLost(Set<TopicPartition> lost) {
+                gaps.removed(lost);
                 partitions.lost(lost);
             }
         };
+    }
+
+    private void commitGaps(Runnable commit) {
+        try {
+            commit.run();
+        } catch (LograftException e) {
+            listener.failed(e);
+        }
     }
 
     @Override
@@ -206,20 +224,22 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         List<ConsumerRecord> polled = consumer.poll(Duration.ofMillis(waitMs));
         for (ConsumerRecord record : end == null ? polled : end.limit(polled)) {
             records.add(SimpleApiRecordConverter.fromSdk(record));
+            gaps.continuesAt(record.topicPartition(), record.offset() + 1);
         }
-        if (listener != null) {
+        if (start.getGroup().isEmpty()) {
             announceAddedPartitions();
         }
-        reportUnreadablePartitions();
+        if (System.nanoTime() - checkedNs >= CHECK_EVERY_NS) {
+            reportUnreadablePartitions();
+            commitGaps(gapCommits::commitWhileReading);
+            checkedNs = System.nanoTime();
+        }
         return records.isEmpty() || !start.getTransactional() || learnMembership(records) ? records : List.of();
     }
 
     private void reportUnreadablePartitions() {
-        if (System.nanoTime() - checkedNs >= CHECK_EVERY_NS) {
-            checkedNs = System.nanoTime();
-            for (TopicPartition partition : consumer.assignment()) {
-                consumer.readFailure(partition).ifPresent(failure -> forwarded.readFails(partition, failure));
-            }
+        for (TopicPartition partition : consumer.assignment()) {
+            consumer.readFailure(partition).ifPresent(failure -> forwarded.readFails(partition, failure));
         }
     }
 
@@ -286,7 +306,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         Map<TopicPartition, Long> offsets = SubscribeOffsetLookup.ofTargets(consumer, targets);
         if (start.getTransactional()) {
             consumer.committed(offsets.keySet()).forEach((partition, committed) -> {
-                if (offsets.get(partition) < committed.offset()) {
+                if (offsets.get(partition) < gaps.withoutSkip(partition, committed.offset())) {
                     throw new LograftException(
                             ErrorCode.INVALID_REQUEST,
                             "a transactional stream cannot seek to offset " + offsets.get(partition) + " of "
@@ -295,6 +315,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
             });
         }
         offsets.forEach(consumer::seek);
+        offsets.forEach(gaps::continuesAt);
         if (end != null) {
             end.sought(offsets);
         }
@@ -330,6 +351,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
 
     @Override
     public CompletableFuture<Failure> commit(Map<TopicPartition, Long> offsets) {
+        offsets.forEach(gaps::committed);
         return consumer.commitAsync(SimpleApiRecordConverter.toSdk(offsets))
                 .handle((nothing, failure) -> failure == null ? null : toProto(failure));
     }
