@@ -27,6 +27,16 @@ const QUEUE_DEFAULTS = {
   "share.retry.backoff.max.ms": "300000",
 };
 
+type PartitionState = TopicDescription__Output["partitions"][number];
+
+/** A group's offset in a partition. */
+interface Committed {
+  topicId: Buffer;
+  partition: number;
+  offset: number;
+  state?: PartitionState;
+}
+
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
 /** The cluster's defaults apply to what you leave out. */
@@ -346,7 +356,11 @@ async function describeGroup(link: Link, name: string): Promise<GroupDescription
       .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
   const committed = named(offsets);
   const read = await findTopics(link, [...new Set(committed.map(({ topic }) => topic))], { includeLogState: true });
-  const ends = new Map(read.flatMap((topic) => topic.partitions.map((at) => [`${topic.name} ${at.partition}`, at])));
+  const states = new Map(read.flatMap((topic) => topic.partitions.map((at) => [`${topic.name} ${at.partition}`, at])));
+  const lags = await lagsOf(
+    link,
+    committed.map((at) => ({ ...at, state: states.get(`${at.topic} ${at.partition}`) })),
+  );
   return {
     name,
     state: group.state,
@@ -356,16 +370,47 @@ async function describeGroup(link: Link, name: string): Promise<GroupDescription
       host: clientHost,
       partitions: named(owned).map(({ topic, partition }) => ({ topic, partition })),
     })),
-    offsets: committed.map(({ topic, partition, offset }) => {
-      const at = ends.get(`${topic} ${partition}`);
-      return {
-        topic,
-        partition,
-        committed: offset,
-        lag: at?.logState ? countBetween(offset, at.logState.highWatermark, at.offsetGaps) : null,
-      };
-    }),
+    offsets: committed.map(({ topic, partition, offset }, i) => ({
+      topic,
+      partition,
+      committed: offset,
+      lag: lags[i],
+    })),
   };
+}
+
+/** Counts as `lograft group describe` does: from the next record, so the markers of transactions before it are no lag. */
+async function lagsOf(link: Link, places: Committed[]): Promise<Array<number | null>> {
+  const behind = places.filter(({ offset, state }) => state?.logState && offset < endOf(state.logState));
+  const next = new Map<Committed, number>();
+  const ask = async (leader: number | undefined) => {
+    const led = behind.filter(({ state }) => state?.leader === leader);
+    const queries = led.map(({ topicId, partition, offset }) => ({
+      topicId,
+      partition,
+      currentLeaderEpoch: -1,
+      ageOfOffset: offset,
+    }));
+    try {
+      const { answers } = await relayedTo(link, leader)(metadataService.ListOffsets, { queries });
+      for (const [i, { failure, offset }] of answers.entries()) if (!failure) next.set(led[i], offset);
+    } catch (error) {
+      // The lag then counts from the committed offset, and may include markers.
+      known(error);
+    }
+  };
+  await Promise.all([...new Set(behind.map(({ state }) => state?.leader))].map(ask));
+  return places.map((place) => {
+    const { offset, state } = place;
+    return state?.logState
+      ? countBetween(Math.max(offset, next.get(place) ?? 0), endOf(state.logState), state.offsetGaps)
+      : null;
+  });
+}
+
+/** The records of an open transaction cannot be read yet, and neither can those behind it. */
+function endOf({ lastStableOffset, highWatermark }: NonNullable<PartitionState["logState"]>): number {
+  return lastStableOffset ?? highWatermark;
 }
 
 async function createQueue(link: Link, queue: string, request: CreateQueueRequest): Promise<boolean> {
