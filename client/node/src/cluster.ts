@@ -1,12 +1,12 @@
 import { Admin, retried } from "./admin";
 import { Connection, logService, PROBE_TIMEOUT_MS } from "./connection";
 import { findBroker, followBrokers } from "./discovery";
-import { LograftError } from "./errors";
+import { LograftError, textOf } from "./errors";
 import { isInHandler, tracked } from "./handler-scope";
 import { NamedProducer } from "./named-producer";
 import { Publisher } from "./publisher";
 import type { Message, Published } from "./records";
-import { readDirectory, type Security } from "./security";
+import type { Security } from "./security";
 import type { SubscribeOptions } from "./subscribe-options";
 import { Subscription } from "./subscription";
 import { checkedMs, DEFAULT_TIMEOUTS, within } from "./timeouts";
@@ -66,12 +66,20 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   }
   if (!(publishBufferBytes > 0))
     throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
-  const currentSecurity = () => (typeof security === "string" ? readDirectory(security) : security);
   const sessionMs = checkedMs("sessionTimeoutMs", sessionTimeoutMs, 1_000, 3_600_000);
-  const connection = new Connection(addresses, currentSecurity, clientId, onWarning, useProxy, sessionMs, tracing);
+  const connection = new Connection(addresses, security, clientId, guarded(onWarning), useProxy, sessionMs, tracing);
   await findBroker(connection, connectTimeoutMs);
   if (discover) await followBrokers(connection);
   return new Cluster(connection, publishTimeoutMs, publishBufferBytes);
+}
+
+/** The package warns in the middle of its work, which an error of the application's function must not break off. */
+function guarded(onWarning: (message: string) => void): (message: string) => void {
+  return (message) => {
+    const report = (error: unknown) =>
+      console.warn(`lograft: ${message}\nlograft: onWarning has failed: ${textOf(error)}`);
+    new Promise((resolve) => resolve(onWarning(message))).catch(report);
+  };
 }
 
 /** A client of one cluster, made by {@link connect}. */
@@ -216,6 +224,7 @@ export class Cluster {
       void this.#closeSubscriptions();
     }
     this.#isPublishingClosed = true;
+    this.#transactions.close();
     const timeoutMs = deadline - performance.now();
     // Each record reports its own failure.
     await Promise.allSettled([

@@ -1,15 +1,17 @@
 // Reaches one broker after another. It knows no particular call, so that each kind of stream can use it.
 
+import type { EventEmitter } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, type ClientDuplexStream, credentials, Metadata, type MethodDefinition } from "@grpc/grpc-js";
+import { type ClientDuplexStream, Metadata, type MethodDefinition } from "@grpc/grpc-js";
 import { loadSync, type PackageDefinition } from "@grpc/proto-loader";
-import { type LograftError, ofCall } from "./errors";
+import { Channel, type SignIn } from "./channel";
+import { LograftError, ofCall } from "./errors";
 import type { LogServiceDefinition } from "./generated/lograft/v1/LogService";
 import type { MetadataServiceDefinition } from "./generated/lograft/v1/MetadataService";
-import { version } from "./generated/version";
-import { RelayedCall } from "./relay";
-import { authorization, type Security, tlsOf } from "./security";
+import { type Destination, RelayedCall } from "./relay";
+import { Renewal, TICKET_HEADER } from "./renewal";
+import { identityOf, type SecuritySource } from "./security";
 import { QueuedStream } from "./stream";
 import { DEFAULT_TIMEOUTS } from "./timeouts";
 
@@ -28,17 +30,6 @@ const protos = loadProtos("log_service", "metadata");
 export const logService = protos["lograft.v1.LogService"] as unknown as LogServiceDefinition;
 export const metadataService = protos["lograft.v1.MetadataService"] as unknown as MetadataServiceDefinition;
 
-const OPTIONS = {
-  "grpc.primary_user_agent": `lograft-node/${version}`,
-  // Pings notice a broker whose machine is gone.
-  "grpc.keepalive_time_ms": 5_000,
-  "grpc.keepalive_timeout_ms": 10_000,
-  "grpc.max_receive_message_length": 128 << 20,
-  // Node.js would take only 64 KiB in a round trip. The streams' own credit bounds the memory.
-  "grpc-node.flow_control_window": 16 << 20,
-  // A shared subchannel would keep the backoff of an earlier link.
-  "grpc.use_local_subchannel_pool": 1,
-};
 const CONNECT_TIMEOUT_MS = 20_000;
 export const PROBE_TIMEOUT_MS = 10_000;
 
@@ -49,29 +40,34 @@ export type Method<Request, Response> = Pick<
 
 /** A connection to one broker. Closing it cancels its calls. */
 export class Link {
-  readonly #client: Client;
-  readonly #metadata = new Metadata();
+  readonly #channel: Channel;
+  readonly #renewal: Renewal;
+  readonly #headers = new Metadata();
   readonly #calls = new Set<{ cancel(): void }>();
+  #promisesHeartbeats = false;
+  #isClosed = false;
 
   constructor(
     readonly address: string,
-    private readonly security: Security | undefined,
+    private readonly security: SecuritySource,
     private readonly clientId: string,
     private readonly useProxy: boolean,
     /** The brokers of any other cluster refuse this link's calls. Empty allows all. */
     private readonly clusterId = "",
     private readonly sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
+    private readonly warn: (message: string) => void = console.warn,
   ) {
-    const login = security && authorization(security);
-    if (login) this.#metadata.set("authorization", login);
-    this.#metadata.set("lograft-client-id", clientId);
-    if (clusterId) this.#metadata.set("lograft-target-cluster", clusterId);
-    const [transport, tlsOptions] = security ? tlsOf(security, address) : [credentials.createInsecure(), {}];
-    this.#client = new Client(address, transport, {
-      ...OPTIONS,
-      ...tlsOptions,
-      "grpc.enable_http_proxy": Number(useProxy),
-    });
+    this.#headers.set("lograft-client-id", clientId);
+    if (clusterId) this.#headers.set("lograft-target-cluster", clusterId);
+    this.#channel = new Channel(address, security, useProxy);
+    const identity = async () => identityOf(await this.#channel.current());
+    const renew = (tickets: string[]) => this.call(logService.RenewCredentials, { tickets }, PROBE_TIMEOUT_MS);
+    this.#renewal = new Renewal({ identity, renew }, warn);
+  }
+
+  /** True while the connection is open, as far as this process knows. */
+  get isReady(): boolean {
+    return this.#channel.isReady;
   }
 
   /** Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL. */
@@ -82,14 +78,14 @@ export class Link {
 
   call<Request, Response>(method: Method<Request, Response>, request: Request, timeoutMs: number): Promise<Response> {
     const { path, requestSerialize, responseDeserialize } = method;
-    const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve, reject) => {
-      const call = this.#client.makeUnaryRequest(
+      const { client, metadata, options } = this.#signIn(timeoutMs);
+      const call = client.makeUnaryRequest(
         path,
         requestSerialize,
         responseDeserialize,
         request,
-        this.#metadata,
+        metadata,
         options,
         (error, response) => {
           this.#calls.delete(call);
@@ -108,17 +104,24 @@ export class Link {
   /** A stream that the broker ends if this process freezes or its machine is lost, but not if the main thread is busy. */
   streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
     const { address, security, clientId, useProxy, clusterId, sessionTimeoutMs } = this;
+    // The thread reads a directory itself, so that it renews the stream even while the main thread is busy.
+    const isDirectory = typeof security === "string";
+    const given = isDirectory ? Promise.resolve(security) : this.#channel.current();
+    const destination = { address, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path };
     const call = new RelayedCall(
-      { address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path },
+      given.then((fixed) => ({ ...destination, security: fixed })),
       method,
     );
+    call.on("warning", this.warn).on("ticket", (ticket: string, used: Destination["security"]) => {
+      if (typeof used !== "string") this.#renewUntilEnd(call, ticket, identityOf(used));
+    });
     this.#calls.add(call);
     return new QueuedStream(call, address);
   }
 
-  /** Lets the broker end the later calls if this link sends nothing for the session timeout. */
+  /** Lets the broker end the later streams if this link sends nothing for the session timeout. */
   promiseHeartbeats(): void {
-    this.#metadata.set("lograft-heartbeats", String(this.sessionTimeoutMs));
+    this.#promisesHeartbeats = true;
   }
 
   duplex<Request, Response>(
@@ -126,23 +129,36 @@ export class Link {
     timeoutMs = Infinity,
   ): ClientDuplexStream<Request, Response> {
     const { path, requestSerialize, responseDeserialize } = method;
-    const options = { deadline: Date.now() + timeoutMs };
-    const call = this.#client.makeBidiStreamRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      this.#metadata,
-      options,
-    );
+    const signIn = this.#signIn(timeoutMs);
+    const { client, metadata, options } = signIn;
+    if (this.#promisesHeartbeats) metadata.set("lograft-heartbeats", String(this.sessionTimeoutMs));
+    const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata, options);
     this.#calls.add(call);
+    call.on("status", () => this.#calls.delete(call));
+    call.on("metadata", (headers: Metadata) => {
+      for (const ticket of headers.get(TICKET_HEADER)) this.#renewUntilEnd(call, String(ticket), signIn.identity);
+    });
     // gRPC would wait for minutes at a machine that drops packets.
-    this.#client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (late) => late && call.cancel());
+    client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (late) => late && call.cancel());
     return call;
   }
 
   close(): void {
+    this.#isClosed = true;
+    this.#renewal.clear();
     for (const call of this.#calls) call.cancel();
-    this.#client.close();
+    this.#channel.close();
+  }
+
+  #signIn(timeoutMs: number): SignIn {
+    if (this.#isClosed) throw new LograftError("UNAVAILABLE", `the connection to ${this.address} is closed`);
+    return this.#channel.signIn(this.#headers, timeoutMs);
+  }
+
+  #renewUntilEnd(call: EventEmitter, ticket: string, identity: string): void {
+    if (this.#isClosed) return;
+    this.#renewal.add(ticket, identity);
+    for (const end of ["status", "error"]) call.on(end, () => this.#renewal.remove(ticket));
   }
 }
 
@@ -158,7 +174,7 @@ export class Connection {
 
   constructor(
     readonly listed: readonly string[],
-    private readonly security: () => Security | undefined,
+    private readonly security: SecuritySource,
     private readonly clientId: string,
     readonly warn: (message: string) => void,
     private readonly useProxy = false,
@@ -172,11 +188,11 @@ export class Connection {
     return this.#addresses[0];
   }
 
-  /** A new link, with the credentials as they are now. The caller closes it. */
+  /** A new link. The caller closes it. */
   open(address = this.address): Link {
     // Another cluster may have taken an address since it was learned.
     const clusterId = this.listed.includes(address) ? "" : this.clusterId;
-    return new Link(address, this.security(), this.clientId, this.useProxy, clusterId, this.sessionTimeoutMs);
+    return new Link(address, this.security, this.clientId, this.useProxy, clusterId, this.sessionTimeoutMs, this.warn);
   }
 
   /** Later links go to these brokers, and to the listed ones if all of them fail. */

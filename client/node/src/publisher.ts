@@ -57,7 +57,7 @@ export class Publisher {
     const record = toWire(message);
     const send = tracerOf(this.connection)?.startSend(record);
     try {
-      this.#queue(message.topic, record, send ? ending(send, outcome) : outcome);
+      this.#queue(record.topic as string, record, send ? ending(send, outcome) : outcome);
     } catch (error) {
       send?.failed(error);
       throw error;

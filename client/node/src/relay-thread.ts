@@ -2,7 +2,7 @@
 
 import { writeSync } from "node:fs";
 import { type MessagePort, parentPort } from "node:worker_threads";
-import { type StatusObject, status } from "@grpc/grpc-js";
+import { type Metadata, type StatusObject, status } from "@grpc/grpc-js";
 import { Link } from "./connection";
 import { heartbeatIntervalMs, heartbeatOf } from "./heartbeats";
 import {
@@ -14,6 +14,8 @@ import {
   type ToThread,
   threadFailure,
 } from "./relay";
+import { TICKET_HEADER } from "./renewal";
+import type { Security } from "./security";
 
 // A main thread that has not seen a failure after this time is blocked, and cannot report it.
 const BLOCKED_MS = 2_000;
@@ -37,12 +39,14 @@ function relay(
 ): void {
   const post = (message: FromThread) => port.postMessage(message);
   // Buffers arrive in a thread as plain arrays.
+  const restored = ([name, value]: [string, unknown]) => [name, value instanceof Uint8Array ? bufferOf(value) : value];
   const credentials =
-    security &&
-    Object.fromEntries(
-      Object.entries(security).map(([name, value]) => [name, value instanceof Uint8Array ? bufferOf(value) : value]),
-    );
-  const link = new Link(address, credentials, clientId, useProxy, clusterId, sessionTimeoutMs);
+    security && typeof security === "object"
+      ? (Object.fromEntries(Object.entries(security).map(restored)) as Security)
+      : security;
+  const link = new Link(address, credentials, clientId, useProxy, clusterId, sessionTimeoutMs, (warning) =>
+    post({ warning }),
+  );
   link.promiseHeartbeats();
   const call = link.duplex({ path, requestSerialize: same, responseDeserialize: same });
   let heartbeat = heartbeatOf(path);
@@ -69,6 +73,9 @@ function relay(
         heartbeatIntervalMs(sessionTimeoutMs),
       );
     }
+  });
+  call.on("metadata", (headers: Metadata) => {
+    for (const ticket of headers.get(TICKET_HEADER)) post({ ticket: String(ticket) });
   });
   call.on("data", (response: Buffer) => {
     if (!isAnswered) heartbeat = heartbeatOf(path, response);

@@ -4,14 +4,16 @@ import { EventEmitter } from "node:events";
 import { join } from "node:path";
 import { MessageChannel, type MessagePort, Worker as Thread } from "node:worker_threads";
 import { Metadata, type MethodDefinition, status } from "@grpc/grpc-js";
-import type { Security } from "./security";
+import { textOf } from "./errors";
+import type { FixedSecurity } from "./security";
 
 export const DETAILS = "grpc-status-details-bin";
 
 /** What the thread needs to open a call. */
 export interface Destination {
   address: string;
-  security: Security | undefined;
+  /** A directory, or the credentials with which the call begins. */
+  security: string | FixedSecurity | undefined;
   clientId: string;
   useProxy: boolean;
   clusterId: string;
@@ -22,7 +24,8 @@ export interface Destination {
 /** Each call has a port of its own. "exit" follows the end of the last call. */
 export type Order = { destination: Destination; port: MessagePort } | "exit";
 export type ToThread = Uint8Array | "end" | "cancel" | "seen";
-export type FromThread = Uint8Array | { code: status; details: string; rich?: Uint8Array };
+type Ended = { code: status; details: string; rich?: Uint8Array };
+export type FromThread = Uint8Array | { ticket: string } | { warning: string } | Ended;
 
 /** The thread takes much memory, so it runs only while it has calls. */
 let shared: { thread: Thread; calls: Set<EventEmitter> } | undefined;
@@ -44,14 +47,17 @@ export function threadFailure(error: unknown): { code: status; details: string }
   return { code: status.INTERNAL, details: `the stream's thread failed: ${String(error)}` };
 }
 
-/** Stands in for a call of gRPC. The method is Subscribe or Work, whose heartbeats the thread knows. */
+/**
+ * Stands in for a call of gRPC. The method is Subscribe or Work, whose heartbeats the thread knows.
+ * It also emits "ticket", with the credentials that the stream began with, and "warning".
+ */
 export class RelayedCall<Request, Response> extends EventEmitter {
   writableEnded = false;
   readonly #port: MessagePort;
   readonly #serialize: (request: Request) => Buffer;
 
   constructor(
-    destination: Destination,
+    destination: Promise<Destination>,
     method: Pick<MethodDefinition<Request, Response>, "requestSerialize" | "responseDeserialize">,
   ) {
     super();
@@ -59,25 +65,43 @@ export class RelayedCall<Request, Response> extends EventEmitter {
     const { thread, calls } = (shared ??= startThread());
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    thread.postMessage({ destination, port: port2 } satisfies Order, [port2]);
     calls.add(this);
-    this.#port.on("message", (message: FromThread) => {
-      if (!(message instanceof Uint8Array) && calls.delete(this) && calls.size === 0) {
+    let security: Destination["security"];
+    const end = (ended: Ended) => {
+      if (calls.delete(this) && calls.size === 0) {
         if (shared?.thread === thread) shared = undefined;
         thread.postMessage("exit" satisfies Order);
       }
-      if (message instanceof Uint8Array) {
-        this.emit("data", method.responseDeserialize(bufferOf(message)));
-      } else if (message.code === status.OK) {
-        this.emit("end");
-        this.emit("status", message);
-      } else {
-        this.#post("seen");
-        const metadata = new Metadata();
-        if (message.rich) metadata.set(DETAILS, bufferOf(message.rich));
-        this.emit("error", { ...message, metadata });
-      }
+      this.#emitEnd(ended);
+    };
+    // The port keeps the requests until the thread has its other side.
+    destination
+      .then((known) => {
+        security = known.security;
+        thread.postMessage({ destination: known, port: port2 } satisfies Order, [port2]);
+      })
+      .catch((error: unknown) => {
+        port1.close();
+        end({ code: status.UNAVAILABLE, details: textOf(error) });
+      });
+    this.#port.on("message", (message: FromThread) => {
+      if (message instanceof Uint8Array) this.emit("data", method.responseDeserialize(bufferOf(message)));
+      else if ("ticket" in message) this.emit("ticket", message.ticket, security);
+      else if ("warning" in message) this.emit("warning", message.warning);
+      else end(message);
     });
+  }
+
+  #emitEnd(ended: Ended): void {
+    if (ended.code === status.OK) {
+      this.emit("end");
+      this.emit("status", ended);
+    } else {
+      this.#post("seen");
+      const metadata = new Metadata();
+      if (ended.rich) metadata.set(DETAILS, bufferOf(ended.rich));
+      this.emit("error", { ...ended, metadata });
+    }
   }
 
   write(request: Request): void {

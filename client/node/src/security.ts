@@ -5,7 +5,8 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { checkServerIdentity } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials } from "@grpc/grpc-js";
-import { LograftError } from "./errors";
+import { LograftError, textOf } from "./errors";
+import { within } from "./timeouts";
 
 /** TLS, and at most one way to sign in: a password, a token or a certificate. Certificates and keys are PEM. */
 export interface Security {
@@ -13,9 +14,50 @@ export interface Security {
   ca?: Buffer | string;
   user?: string;
   password?: string;
-  token?: string;
+  /**
+   * A function is called for each request, and once a second for each open stream. So let it keep its token, and return a
+   * new one well before that expires. Open streams then continue with the new one.
+   */
+  token?: string | (() => string | Promise<string>);
   certificate?: Buffer | string;
   key?: Buffer | string;
+}
+
+/** Credentials whose token is no function. */
+export type FixedSecurity = Security & { token?: string };
+
+/** A security directory, the credentials themselves, or undefined for no TLS. */
+export type SecuritySource = string | Security | undefined;
+
+const TOKEN = /^[!-~]+$/;
+const TOKEN_TIMEOUT_MS = 10_000;
+
+/** The credentials as they are now. Throws INVALID_CONFIG if no call could sign in with them. */
+export function readSecurity(source: SecuritySource): Security | undefined {
+  if (source === undefined || source === null) return undefined;
+  const { ca, user, password, token, certificate, key } = typeof source === "string" ? readDirectory(source) : source;
+  authorization({ user, password, token: typeof token === "function" ? undefined : token });
+  return { ca, user, password, token, certificate, key };
+}
+
+/** Asks for the token if that is a function. Its failure may pass, as that of a broker does. */
+export async function withToken(security: Security): Promise<FixedSecurity> {
+  const { token: ask } = security;
+  if (typeof ask !== "function") return security as FixedSecurity;
+  try {
+    const asked = (async () => ask())();
+    if (!(await within(TOKEN_TIMEOUT_MS, asked))) throw new Error(`no answer within ${TOKEN_TIMEOUT_MS} ms`);
+    const token = await asked;
+    if (typeof token !== "string" || !TOKEN.test(token)) throw new Error("the result is no string of printable ASCII");
+    return { ...security, token };
+  } catch (error) {
+    throw new LograftError("UNAVAILABLE", `the function for the token has failed: ${textOf(error)}`);
+  }
+}
+
+/** A text that changes whenever the credentials do. */
+export function identityOf(security: FixedSecurity | undefined): string {
+  return security ? `${authorization(security)} ${String(security.certificate)}` : "";
 }
 
 /** The content without a byte order mark. Windows' PowerShell writes UTF-16. */
@@ -63,12 +105,12 @@ export function tlsOf({ ca, key, certificate }: Security, address: string): [Cha
 }
 
 /** The value of the header that signs a call in. */
-export function authorization({ user, password, token }: Security): string | undefined {
+export function authorization({ user, password, token }: FixedSecurity): string | undefined {
   if ((user === undefined) !== (password === undefined)) {
     throw new LograftError("INVALID_CONFIG", "a user and a password are needed together");
   }
   if (token !== undefined) {
-    if (!/^[!-~]+$/.test(token)) throw new LograftError("INVALID_CONFIG", "the token is empty or not ASCII");
+    if (!TOKEN.test(token)) throw new LograftError("INVALID_CONFIG", "the token is empty or not ASCII");
     return `Bearer ${token}`;
   }
   return user === undefined ? undefined : `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;

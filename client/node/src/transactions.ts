@@ -6,6 +6,7 @@ import { known, LograftError } from "./errors";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
 import type { TransactResponse__Output } from "./generated/lograft/v1/TransactResponse";
+import { IdleLinks } from "./idle-links";
 import { type Message, type Published, toWire } from "./records";
 import { endedBy, tracerOf } from "./tracing";
 
@@ -27,11 +28,19 @@ export function transact(
 export class Transactions {
   /** The last number of each group. A call that has failed may still commit it, so it is never used again. */
   readonly #numbers = new Map<string, number>();
+  readonly #links: IdleLinks;
 
   constructor(
     private readonly connection: Connection,
     private readonly timeoutMs: number,
-  ) {}
+  ) {
+    this.#links = new IdleLinks(connection);
+  }
+
+  /** Closes the idle connections. Running transactions continue. */
+  close(): void {
+    this.#links.close();
+  }
 
   async write(transactionalId: string, messages: Iterable<Message>, group?: string): Promise<Published[]> {
     const records = [...messages].map(toWire);
@@ -49,11 +58,11 @@ export class Transactions {
     let request: TransactRequest = { transactionalId, records };
     let mayBeWritten = false;
     for (;;) {
-      const link = this.connection.open();
+      const { link, isTrusted } = this.#links.take();
       let isSent = false;
       let failure: LograftError;
       try {
-        await link.probe(leftMs());
+        if (!isTrusted) await link.probe(leftMs());
         if (group && records.length > 0 && !mayBeWritten) {
           const topic = records[0].topic ?? "";
           const offset = Math.max(await committedOffset(link, group, topic, 0), this.#numbers.get(group) ?? 0) + 1;
@@ -64,15 +73,16 @@ export class Transactions {
         const { duplicate, records: places } = await transact(link, request, leftMs());
         if (duplicate && !mayBeWritten)
           throw new LograftError("TRANSACTION_ABORTED", `another transaction was counted in group '${group}'`);
-        return records.map(({ topic = "", partition = -1 }, i) =>
+        const published = records.map(({ topic = "", partition = -1 }, i) =>
           duplicate
             ? { topic, partition, offset: null }
             : { topic, partition: places[i].partition, offset: places[i].offset },
         );
+        this.#links.keep(link);
+        return published;
       } catch (error) {
-        failure = known(error);
-      } finally {
         link.close();
+        failure = known(error);
       }
       if (failure.retriable) this.connection.avoid(link);
       mayBeWritten ||= isSent && OPEN_OUTCOMES.includes(failure.code);

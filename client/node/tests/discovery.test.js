@@ -71,7 +71,7 @@ test("a learned address is used for its cluster alone", async (t) => {
     },
   });
 
-  await learnBrokers(new Connection([`127.0.0.1:${port}`], () => undefined, "test"));
+  await learnBrokers(new Connection([`127.0.0.1:${port}`], undefined, "test"));
 
   assert.deepEqual(targets, [[], ["ours"]]);
 });

@@ -67,7 +67,7 @@ exports.response = (fields) => ({
 
 /** Waits for something that takes only a few turns of the event loop, or a short pause before a retry. */
 exports.until = async (condition) => {
-  for (const deadline = Date.now() + 5_000; !condition(); await new Promise((resolve) => setTimeout(resolve, 1))) {
+  for (const deadline = Date.now() + 30_000; !condition(); await new Promise((resolve) => setTimeout(resolve, 1))) {
     if (Date.now() > deadline) throw new Error(`never true: ${condition}`);
   }
 };

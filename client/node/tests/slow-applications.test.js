@@ -43,14 +43,7 @@ async function served(context, started) {
   return {
     headers,
     requests,
-    connection: new Connection(
-      [`127.0.0.1:${port}`],
-      () => undefined,
-      "test",
-      () => {},
-      false,
-      120,
-    ),
+    connection: new Connection([`127.0.0.1:${port}`], undefined, "test", () => {}, false, 120),
   };
 }
 

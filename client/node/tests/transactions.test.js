@@ -61,3 +61,37 @@ test("a refusal after an unknown outcome leaves it unknown", async () => {
     code: "OUTCOME_UNKNOWN",
   });
 });
+
+/** Transactions over links that note what they are used for. */
+function counted() {
+  const links = [];
+  const open = () => {
+    const uses = [];
+    const call = async () => (uses.push("transact"), WRITTEN);
+    links.push({ uses, call, isReady: true, probe: async () => uses.push("probe"), close: () => uses.push("close") });
+    return links.at(-1);
+  };
+  const transactions = new Transactions({ open, avoid() {}, warn() {} }, 600_000);
+  return { links, transactions, uses: () => links.map(({ uses }) => uses.join(" ")) };
+}
+
+test("transactions share a connection, which is probed again after a pause", async (context) => {
+  const { transactions, uses } = counted();
+  let now = 0;
+  context.mock.method(performance, "now", () => now);
+
+  for (now of [0, 500, 2_000]) await transactions.write("id", MESSAGES);
+  transactions.close();
+
+  assert.deepEqual(uses(), ["probe transact transact probe transact close"]);
+});
+
+test("a connection that has broken while it was idle costs no transaction", async () => {
+  const { links, transactions, uses } = counted();
+  await transactions.write("id", MESSAGES);
+
+  links[0].isReady = false;
+  await transactions.write("id", MESSAGES);
+
+  assert.deepEqual(uses(), ["probe transact close", "probe transact"]);
+});

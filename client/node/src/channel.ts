@@ -1,0 +1,116 @@
+// The connection of gRPC to one broker, and the credentials that its calls sign in with.
+
+import { type CallOptions, Client, connectivityState, credentials, Metadata } from "@grpc/grpc-js";
+import { version } from "./generated/version";
+import {
+  authorization,
+  type FixedSecurity,
+  identityOf,
+  readSecurity,
+  type Security,
+  type SecuritySource,
+  tlsOf,
+  withToken,
+} from "./security";
+
+const OPTIONS = {
+  "grpc.primary_user_agent": `lograft-node/${version}`,
+  // Pings notice a broker whose machine is gone.
+  "grpc.keepalive_time_ms": 5_000,
+  "grpc.keepalive_timeout_ms": 10_000,
+  "grpc.max_receive_message_length": 128 << 20,
+  // Node.js would take only 64 KiB in a round trip. The streams' own credit bounds the memory.
+  "grpc-node.flow_control_window": 16 << 20,
+  // A shared subchannel would keep the backoff of an earlier link.
+  "grpc.use_local_subchannel_pool": 1,
+};
+
+/** What one call needs to sign in. */
+export interface SignIn {
+  client: Client;
+  metadata: Metadata;
+  options: CallOptions;
+  /** Tells the credentials from others. With a function as the token, it is set only when the call is sent. */
+  identity: string;
+}
+
+/** Each call gets the credentials as they are at that time. A new certificate gets a new connection. */
+export class Channel {
+  /** Keeps the link's streams after a change of the certificate. */
+  readonly #first: Client;
+  #client: Client;
+  #security: Security | undefined;
+
+  constructor(
+    private readonly address: string,
+    private readonly source: SecuritySource,
+    private readonly useProxy: boolean,
+  ) {
+    this.#security = readSecurity(source);
+    this.#first = this.#client = this.#connect(this.#security);
+  }
+
+  get isReady(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
+  }
+
+  /** Reads the credentials again, and asks for the token if that is a function. Fails if they are unusable. */
+  async current(): Promise<FixedSecurity | undefined> {
+    this.#refresh();
+    return this.#security && withToken(this.#security);
+  }
+
+  signIn(headers: Metadata, timeoutMs: number): SignIn {
+    try {
+      this.#refresh();
+    } catch {
+      // The files may be half written, so the call uses the last good ones. The renewal of streams warns if that lasts.
+    }
+    const security = this.#security;
+    const signIn: SignIn = {
+      client: this.#client,
+      metadata: headers.clone(),
+      options: { deadline: Date.now() + timeoutMs },
+      identity: "",
+    };
+    const sign = (fixed: FixedSecurity | undefined, metadata: Metadata) => {
+      const login = fixed && authorization(fixed);
+      if (login) metadata.set("authorization", login);
+      signIn.identity = identityOf(fixed);
+      return metadata;
+    };
+    if (typeof security?.token === "function") {
+      signIn.options.credentials = credentials.createFromMetadataGenerator((_, done) => {
+        withToken(security).then((fixed) => done(null, sign(fixed, new Metadata())), done);
+      });
+    } else {
+      sign(security as FixedSecurity | undefined, signIn.metadata);
+    }
+    return signIn;
+  }
+
+  close(): void {
+    this.#first.close();
+    if (this.#client !== this.#first) this.#client.close();
+  }
+
+  #refresh(): void {
+    const [before, now] = [this.#security, readSecurity(this.source)];
+    if ((["ca", "certificate", "key"] as const).some((name) => String(before?.[name]) !== String(now?.[name]))) {
+      const replaced = this.#client;
+      this.#client = this.#connect(now);
+      // Its running calls still get their answers.
+      if (replaced !== this.#first) replaced.close();
+    }
+    this.#security = now;
+  }
+
+  #connect(security: Security | undefined): Client {
+    const [transport, tlsOptions] = security ? tlsOf(security, this.address) : [credentials.createInsecure(), {}];
+    return new Client(this.address, transport, {
+      ...OPTIONS,
+      ...tlsOptions,
+      "grpc.enable_http_proxy": Number(this.useProxy),
+    });
+  }
+}

@@ -1,0 +1,119 @@
+const assert = require("node:assert/strict");
+const { spawn } = require("node:child_process");
+const { once } = require("node:events");
+const { test } = require("node:test");
+const { connect } = require("../dist");
+const { Connection, logService } = require("../dist/connection");
+const { Renewal } = require("../dist/renewal");
+const { until } = require("./fakes");
+const { secureBroker } = require("./secure-broker");
+
+/** Each returns the option `security`, and the means to change it from "first" to "second". */
+const SOURCES = {
+  "a token in a directory": ({ directory, write }) => [directory, () => write("token", "second")],
+  "a token from a function": ({ ca }, token = "first") => [{ ca, token: () => token }, () => (token = "second")],
+  "a token from an async function": ({ ca }, token = "first") => [
+    { ca, token: async () => token },
+    () => (token = "second"),
+  ],
+  "a certificate in a directory": ({ directory, read, write }) => {
+    const use = (name) => ["crt", "key"].forEach((suffix) => write(`tls.${suffix}`, read(`${name}.${suffix}`)));
+    use("first");
+    return [directory, () => use("second")];
+  },
+};
+
+for (const [name, sourceOf] of Object.entries(SOURCES)) {
+  test(`open streams and later calls continue with ${name}, also after a failed renewal`, async (context) => {
+    const broker = await secureBroker(context, { asksForCertificate: name.includes("certificate") });
+    const [security, change] = sourceOf(broker);
+    const connection = new Connection([broker.address], security, "test", () => {});
+    const links = [connection.open(), connection.open()];
+    context.after(() => links.forEach((link) => link.close()));
+    const streams = [links[0].stream(logService.Publish), links[1].streamWithHeartbeats(logService.Work)];
+    const credentials = () => broker.streams.map(({ credential }) => credential).join();
+    await until(() => credentials() === "first,first");
+
+    broker.refusals = 1;
+    change();
+
+    await until(() => credentials() === "second,second");
+    await links[1].call(logService.Transact, {}, 30_000);
+    assert.deepEqual([broker.transactedAs, broker.renewals], ["second", 3]);
+    assert.ok(streams.every(({ isQuiet }) => isQuiet));
+  });
+}
+
+test("a worker's stream is renewed from a directory while the event loop is blocked", async (context) => {
+  const broker = await secureBroker(context);
+  const program = `
+    const [brokers, security] = process.argv.slice(1);
+    require("../dist").connect({ brokers, security, discover: false }).then((cluster) =>
+      cluster.queue("billing").process(() => {
+        require("node:fs").writeSync(1, "blocked");
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      }));`;
+  const worker = spawn(process.execPath, ["-e", program, broker.address, broker.directory], { cwd: __dirname });
+  context.after(() => worker.kill());
+  await until(() => broker.streams.length === 2);
+  broker.streams[1].call.write({ deliveries: [{ id: 1, record: { topic: "orders" } }] });
+  await once(worker.stdout, "data");
+
+  broker.write("token", "second");
+
+  await until(() => broker.streams[1].credential === "second");
+});
+
+test("a function for the token that fails is asked again, and does not end a worker", async (context) => {
+  const broker = await secureBroker(context);
+  const outcomes = ["first", new Error("the provider is down"), undefined];
+  const token = async () => {
+    const outcome = outcomes.length > 0 ? outcomes.shift() : "second";
+    if (outcome instanceof Error) throw outcome;
+    return outcome;
+  };
+  const warnings = [];
+  const onWarning = (message) => warnings.push(message);
+  const cluster = await connect({
+    brokers: broker.address,
+    security: { ca: broker.ca, token },
+    discover: false,
+    onWarning,
+  });
+
+  const working = cluster.queue("billing").process(() => {});
+
+  await until(() => broker.streams[1]?.credential === "second");
+  await cluster.close();
+  await working;
+  assert.match(warnings.join(), /working is retried.*the provider is down/);
+});
+
+test("connect names the failure of the function for the token", async (context) => {
+  const { address, ca } = await secureBroker(context);
+  const token = () => assert.fail("the provider is down");
+
+  await assert.rejects(
+    connect({ brokers: address, security: { ca, token }, connectTimeoutMs: 0 }),
+    /the provider is down/,
+  );
+});
+
+test("only streams with other credentials are renewed, and lasting failures are reported", async (context) => {
+  const timers = context.mock.method(globalThis, "setInterval", () => ({ unref() {} }));
+  const [renewed, warnings] = [[], []];
+  let identity = async () => "second";
+  const credentials = { identity: () => identity(), renew: async (tickets) => renewed.push(tickets) };
+  const renewal = new Renewal(credentials, (message) => warnings.push(message));
+  const check = () => (timers.mock.calls[0].arguments[0](), new Promise(setImmediate));
+  for (const [ticket, used] of Object.entries({ old: "first", ended: "first", new: "second" }))
+    renewal.add(ticket, used);
+  renewal.remove("ended");
+
+  for (let second = 0; second < 3; second++) await check();
+  identity = async () => assert.fail("half written");
+  for (let second = 0; second < 3; second++) await check();
+
+  assert.deepEqual(renewed, [["old"]]);
+  assert.match(warnings.join("\n"), /^renewing .*half written$/);
+});
