@@ -1,9 +1,10 @@
 """Administers topics, groups and queues, by the native services. The connected broker relays to coordinators."""
 
+import collections
 import contextlib
 import re
 import time
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import TypeVar
 
 from google.protobuf.message import Message
@@ -296,9 +297,12 @@ def _describe_group(link: Link, name: str) -> GroupDescription:
         if each.HasField("log_state")
     }
 
+    next_offsets = _next_offsets(link, committed, ends)
+
     def offset(at: group_pb2.CommittedOffset) -> GroupOffset:
-        end = ends.get((at.topic_id, at.partition))
-        return GroupOffset(names[at.topic_id], at.partition, at.offset, None if end is None else _lag(at.offset, end))
+        place = at.topic_id, at.partition
+        lag = _lag(next_offsets.get(place, at.offset), ends[place]) if place in ends else None
+        return GroupOffset(names[at.topic_id], at.partition, at.offset, lag)
 
     def member(found: group_pb2.MemberDescription) -> Member:
         owned = sorted((names[at.topic_id], at.partition) for at in found.owned if at.topic_id in names)
@@ -306,6 +310,28 @@ def _describe_group(link: Link, name: str) -> GroupDescription:
 
     offsets = sorted((offset(at) for at in committed if at.topic_id in names), key=lambda at: (at.topic, at.partition))
     return GroupDescription(name, group.state, tuple(map(member, group.members)), tuple(offsets))
+
+
+def _next_offsets(
+    link: Link,
+    committed: Iterable[group_pb2.CommittedOffset],
+    ends: Mapping[tuple[bytes, int], metadata_pb2.PartitionDescription],
+) -> dict[tuple[bytes, int], int]:
+    """The first record at or after each offset. Deleted records and the markers of transactions before it are no lag."""
+    requests: dict[int, metadata_pb2.ListOffsetsRequest] = collections.defaultdict(metadata_pb2.ListOffsetsRequest)
+    for at in committed:
+        if (end := ends.get((at.topic_id, at.partition))) and at.offset < end.log_state.high_watermark:
+            queries = requests[end.leader].queries
+            queries.add(topic_id=at.topic_id, partition=at.partition, current_leader_epoch=-1, age_of_offset=at.offset)
+    offsets: dict[tuple[bytes, int], int] = {}
+    for leader, request in requests.items():
+        found = link.call(
+            "MetadataService/ListOffsets", request, metadata_pb2.ListOffsetsResponse, _CALL_TIMEOUT, relay_to=leader
+        )
+        offsets |= {
+            (at.topic_id, at.partition): at.offset for at in found.answers if not at.HasField("failure") and at.offset >= 0
+        }
+    return offsets
 
 
 def _create_queue(link: Link, request: queue_pb2.CreateQueueRequest) -> bool:
