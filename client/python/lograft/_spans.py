@@ -124,8 +124,19 @@ def _read(base: context.Context, headers: list[tuple[str, Data]]) -> context.Con
         # This import loads the propagators that OTEL_PROPAGATORS names, and raises if one is missing.
         from opentelemetry import propagate
 
-        found = propagate.extract({name.lower(): _text(value) for name, value in headers}, base)
+        found = propagate.extract({name.lower(): _text(value) for name, value in headers}, base, _AnyCaseGetter())
     return found
+
+
+class _AnyCaseGetter:
+    """Propagators may ask for a name with capital letters, as that of AWS X-Ray does."""
+
+    def get(self, carrier: Mapping[str, str | None], key: str) -> list[str] | None:
+        value = carrier.get(key.lower())
+        return None if value is None else [value]
+
+    def keys(self, carrier: Mapping[str, str | None]) -> list[str]:
+        return list(carrier)
 
 
 def _text(value: Data) -> str | None:
