@@ -1,13 +1,11 @@
-"""Records of one partition that go out together, and their futures."""
+"""Records of one partition that go out together."""
 
-import functools
-import threading
-from collections.abc import Callable, Sequence
-from concurrent.futures import Future
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from dataclasses import dataclass
 
 from ._errors import LograftError
-from ._records import Partition, Published
+from ._queued import Queued
+from ._records import Partition, frame_head
 from .v1 import log_service_pb2 as log
 
 Outcome = log.PublishResponse | LograftError
@@ -16,14 +14,33 @@ BATCH_RECORDS = 1_000
 BATCH_BYTES = 512 << 10
 
 
-def running_future() -> "Future[Published]":
-    future: Future[Published] = Future()
-    future.set_running_or_notify_cancel()  # A record cannot be taken back.
-    return future
+@dataclass
+class BatchRequest:
+    """Stands for a PublishBatchRequest. Its records stay encoded, because protobuf would only parse and encode them again."""
+
+    correlation_id: int
+    first_sequence: int
+    encoded_records: bytes
+    partial_responses: bool = False
+    producer_name: str = ""
+
+    @property
+    def records(self) -> Sequence[log.PublishOneRequest]:
+        return log.PublishBatchRequest.FromString(self.encoded_records).records
+
+    def SerializeToString(self) -> bytes:
+        """Protobuf reads messages that follow each other as one, with all of their fields."""
+        head = log.PublishBatchRequest(
+            correlation_id=self.correlation_id,
+            producer_name=self.producer_name,
+            first_sequence=self.first_sequence,
+            partial_responses=self.partial_responses,
+        )
+        return head.SerializeToString() + self.encoded_records
 
 
 class Batch:
-    """The publisher adds records under its lock until the batch is first sent, and settles them in order."""
+    """The outbox adds records until the batch is first sent, and settles them in order."""
 
     def __init__(self, partition: Partition, number: int, opened_at: float) -> None:
         self.partition = partition
@@ -32,76 +49,31 @@ class Batch:
         self.opened_at = opened_at
         self.sequence = 0
         """That of the first record without an outcome, or 0 before the batch is sent. The others follow without a gap."""
-        self.unsettled = 0
+        self.records: list[Queued] = []
+        """Those without an outcome."""
         self.size = 0
         self.may_be_written = False
-        self.senders: set[object] = set()
-        self._encoded: list[bytes] = []
-        self._lock = threading.RLock()
-        """Guards the outcomes and the futures, which any thread may look at."""
-        self._outcomes: list[Outcome] = []
-        self._watched: dict[int, Future[Published]] = {}
 
-    def add(self, framed: bytes, size: int, sender: object, future: "Future[Published] | None") -> "Future[Published]":
-        """Makes a future for the record, unless it has one."""
-        index = self.unsettled
-        self._encoded.append(framed)
-        self.senders.add(sender)
-        self.size += size
-        self.unsettled += 1
-        return _LazyFuture(self, index) if future is None else self._watched.setdefault(index, future)
+    @property
+    def unsettled(self) -> int:
+        return len(self.records)
 
     def encoded(self) -> bytes:
-        """The records without an outcome."""
-        return b"".join(self._encoded)
+        """The records without an outcome, as the fields of a request."""
+        topic, index = self.partition
+        heads = {size: frame_head(topic, index, size) for size in {len(each.encoded) for each in self.records}}
+        return b"".join([heads[len(each.encoded)] + each.encoded for each in self.records])
 
     def follows(self, other: "Batch") -> bool:
         """True if the sequences let this batch come next in a request."""
         return self.sequence == (other.sequence + other.unsettled if other.sequence else 0)
 
-    def settle(self, outcomes: Sequence[Outcome]) -> list[Callable[[], None]]:
-        """Takes the outcomes of the next records. Returns the calls that complete their futures."""
-        del self._encoded[: len(outcomes)]  # A future that the application keeps must not keep the records.
-        self.unsettled -= len(outcomes)
+    def settle(self, outcomes: Sequence[Outcome]) -> list[Queued]:
+        """Gives the next records their outcomes, and returns them."""
+        settled = self.records[: len(outcomes)]
+        del self.records[: len(outcomes)]
         self.sequence += len(outcomes)
-        with self._lock:
-            self._outcomes += outcomes
-            due = sorted(index for index in self._watched if index < len(self._outcomes))
-            return [functools.partial(self._complete, self._watched.pop(index), index) for index in due]
-
-    def _set_up(self, lazy: "_LazyFuture") -> None:
-        with self._lock:
-            if lazy.is_set_up:
-                return
-            future = running_future()
-            if lazy.index < len(self._outcomes):
-                self._complete(future, lazy.index)
-            else:
-                self._watched[lazy.index] = lazy
-            # In one step, so that another thread sees all of the state or none.
-            vars(lazy).update(vars(future))
-            lazy.is_set_up = True
-
-    def _complete(self, future: "Future[Published]", index: int) -> None:
-        outcome = self._outcomes[index]
-        if isinstance(outcome, LograftError):
-            future.set_exception(outcome)
-        else:
-            future.set_result(Published(*self.partition, outcome.offset if outcome.offset >= 0 else None))
-
-
-class _LazyFuture(Future[Published]):
-    """Gets a future's state when it is first used. That state costs more than all the rest of publishing a record."""
-
-    __slots__ = ("batch", "index", "is_set_up")
-
-    def __init__(self, batch: Batch, index: int) -> None:
-        self.batch = batch
-        self.index = index
-        self.is_set_up = False
-
-    if not TYPE_CHECKING:
-
-        def __getattr__(self, name):
-            object.__getattribute__(self, "batch")._set_up(self)
-            return object.__getattribute__(self, name)
+        for record, outcome in zip(settled, outcomes, strict=True):
+            record.outcome = outcome
+            record.forget_content()
+        return settled

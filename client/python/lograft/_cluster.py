@@ -7,7 +7,6 @@ import os
 import re
 import threading
 import time
-import weakref
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import Future
 from datetime import datetime
@@ -23,6 +22,7 @@ from ._named_producer import NamedProducer
 from ._publisher import Publisher
 from ._reading import Callback, Callbacks, ignore, to_positions
 from ._records import Data, Headers, Message, Published, as_bytes, encode, epoch_ms
+from ._registry import Registry
 from ._security import Security
 from ._subscription import Subscription
 from ._timeouts import DEFAULT_TIMEOUTS, POLL_INTERVAL_MAX
@@ -96,11 +96,9 @@ class Cluster:
         self._transactions = Transactions(connection, publish_timeout)
         self.admin = Admin(connection)
         """Administers topics, groups and queues."""
-        self._lock = threading.RLock()
-        """A signal handler may take it again."""
-        self._named_publishers: weakref.WeakSet[Publisher] = weakref.WeakSet()
-        self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
-        self._workers: weakref.WeakSet[Worker] = weakref.WeakSet()
+        self._named_publishers: Registry[Publisher] = Registry()
+        self._subscriptions: Registry[Subscription] = Registry()
+        self._workers: Registry[Worker] = Registry()
 
     def __enter__(self) -> "Cluster":
         return self
@@ -145,8 +143,7 @@ class Cluster:
         if not 1 <= len(name) <= 249:
             raise ValueError(f"a producer's name has 1 to 249 characters, not {len(name)}")
         publisher = Publisher(self._connection, self._publish_timeout, name)
-        with self._lock:
-            self._named_publishers.add(publisher)
+        self._named_publishers.add(publisher)
         return NamedProducer(self._connection, publisher)
 
     def last_sequences(self, name: str, topic: str) -> list[int]:
@@ -218,16 +215,14 @@ class Cluster:
             idle_timeout=idle_timeout,
             extends_interval=max_poll_interval is None,
         )
-        with self._lock:
-            self._subscriptions.add(subscription)
+        self._subscriptions.add(subscription)
         return subscription
 
     def queue(self, name: str, *topics: str | Iterable[str]) -> Worker:
         """Returns a worker of a queue. Without topics it reads those that the queue has. A missing queue is created."""
         self._connection.check_process()
         worker = Worker(self._connection, log.WorkRequest.Start(queue=name, topics=_names(topics), warnings=True))
-        with self._lock:
-            self._workers.add(worker)
+        self._workers.add(worker)
         return worker
 
     def transact(self, transactional_id: str, messages: Iterable[Message], *, group: str | None = None) -> list[Published]:
@@ -272,7 +267,8 @@ class Cluster:
 
     def _stop(self) -> None:
         """The part of closing that does not wait."""
-        self._connection.closed.set()
+        self._connection.closed.set_result(None)
+        self._transactions.close()
         subscriptions, workers = self._readers()
         for subscription in subscriptions:
             subscription.stop()
@@ -318,12 +314,10 @@ class Cluster:
                 steps.callback(subscription.close, max(0.0, deadline - time.monotonic()))
 
     def _readers(self) -> tuple[list[Subscription], list[Worker]]:
-        with self._lock:
-            return list(self._subscriptions), list(self._workers)
+        return self._subscriptions.alive(), self._workers.alive()
 
     def _publishers(self) -> list[Publisher]:
-        with self._lock:
-            return [self._publisher, *self._named_publishers]
+        return [self._publisher, *self._named_publishers.alive()]
 
 
 def keeps_waiting(is_busy: bool, deadline: float) -> bool:

@@ -1,19 +1,22 @@
 """Reaches one broker after another. It knows no particular call, so that each kind of stream can use it."""
 
+import contextlib
 import importlib.metadata
 import logging
 import os
 import random
-import threading
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeVar
+from typing import Protocol, TypeVar
 
 import grpc
 from google.protobuf.message import Message
 
 from . import _process
 from ._errors import LograftError, of_call
-from ._security import Security, authorization
+from ._promise import Promise
+from ._renewal import Renewal
+from ._security import Security, authorization, with_current_token
+from ._shield import shielded
 from ._timeouts import DEFAULT_TIMEOUTS, heartbeat_interval
 from .v1 import log_service_pb2 as log
 
@@ -21,8 +24,16 @@ LOG = logging.getLogger("lograft")
 Response = TypeVar("Response", bound=Message)
 
 PROBE_TIMEOUT = 10.0
+# A renewal that hangs must leave time for another.
+_RENEWAL_TIMEOUT = 3.0
+# A HealthCheckResponse of gRPC with the status SERVING.
+_SERVING = b"\x08\x01"
 # A broker closes a connection that pings more than once a second.
 _PING_MS_MIN = 1_500
+
+
+class Request(Protocol):
+    def SerializeToString(self) -> bytes: ...
 
 
 def _user_agent() -> str:
@@ -44,10 +55,17 @@ _OPTIONS = [
 
 
 class Link:
-    """A connection to one broker. Its methods raise LograftError. Closing it cancels its calls."""
+    """A connection to one broker. Its methods raise LograftError. Closing it cancels its calls.
 
-    def __init__(self, address: str, security: Security | None, client_id: str, use_proxy: bool, session_timeout: float) -> None:
+    An interrupt inside gRPC could make closing hang. So calls are shielded, and an interrupt closes the link.
+    """
+
+    def __init__(
+        self, address: str, security: Security | None, client_id: str, use_proxy: bool, session_timeout: float, renewal: Renewal
+    ) -> None:
         self.address = address
+        self.security = security
+        self._renewal = renewal
         self.session_timeout = session_timeout
         # Pings notice a broker whose machine is gone, and count as heartbeats.
         ping_ms = max(_PING_MS_MIN, int(heartbeat_interval(session_timeout) * 1000))
@@ -56,9 +74,9 @@ class Link:
         if security is None:
             self._channel = grpc.insecure_channel(address, options)
         else:
+            self._metadata += authorization(security)
             tls = grpc.ssl_channel_credentials(security.ca, security.key, security.certificate)
             self._channel = grpc.secure_channel(address, tls, options)
-            self._metadata += authorization(security)
         _process.open_links[self] = os.getpid()
 
     def require_cluster(self, cluster_id: str) -> None:
@@ -71,7 +89,15 @@ class Link:
 
     def probe(self, timeout: float = PROBE_TIMEOUT) -> None:
         """Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL."""
-        list(self.stream("LogService/Publish", iter(()), log.PublishResponse, timeout))
+        shielded(lambda: list(self.stream("LogService/Publish", iter(()), log.PublishResponse, timeout)), self.close)
+
+    def is_serving(self, timeout: float) -> bool:
+        """A cheap check of a link that was probed before."""
+        check = self._channel.unary_unary("/grpc.health.v1.Health/Check")
+        try:
+            return bool(shielded(lambda: check(b"", timeout=timeout), self.close) == _SERVING)
+        except grpc.RpcError:
+            return False
 
     def call(
         self, method: str, request: Message, response: type[Response], timeout: float, *, relay_to: int | None = None
@@ -80,23 +106,32 @@ class Link:
         relay = "" if relay_to is None else f"relay.{relay_to}."
         unary = self._channel.unary_unary(f"/{relay}lograft.v1.{method}", _serialize, response.FromString)
         try:
-            answer: Response = unary(request, timeout=timeout, metadata=self._metadata)
+            answer: Response = shielded(lambda: unary(request, timeout=timeout, metadata=self._metadata), self.close)
         except grpc.RpcError as error:
             raise of_call(error, self.address) from None
         return answer
 
     def stream(
-        self, method: str, requests: Iterator[Message], response: type[Response], timeout: float | None = None
+        self, method: str, requests: Iterator[Request], response: type[Response], timeout: float | None = None
     ) -> Iterator[Response]:
-        """Opens a stream. A thread of gRPC takes the requests, so they must end when the stream is given up."""
+        """Opens a stream. A thread of gRPC takes the requests, so they must end when the stream is given up.
+
+        A stream without a timeout gets renewed credentials.
+        """
         duplex = self._channel.stream_stream(f"/lograft.v1.{method}", _serialize, response.FromString)
         responses = duplex(requests, timeout=timeout, metadata=self._metadata)
 
         def translated() -> Iterator[Response]:
+            ticket = dict(responses.initial_metadata() or ()).get("lograft-renewal-ticket") if timeout is None else None
+            if ticket:
+                self._renewal.add(ticket, self.address, self.security)
             try:
                 yield from responses
             except grpc.RpcError as error:
                 raise of_call(error, self.address) from None
+            finally:
+                if ticket:
+                    self._renewal.remove(ticket)
 
         return translated()
 
@@ -106,7 +141,7 @@ class Link:
 
 
 class Connection:
-    """The brokers of a cluster, and which of them to try next. Safe for use by several threads."""
+    """The brokers of a cluster, and which of them to try next. Safe for use by several threads, and takes no lock."""
 
     def __init__(
         self,
@@ -120,7 +155,7 @@ class Connection:
     ) -> None:
         self.listed = listed
         self.tracing = tracing
-        self.closed = threading.Event()
+        self.closed: Promise[None] = Promise()
         self.is_outdated = True
         """True until brokers are learned, and again once one has failed."""
         self.cluster_id = ""
@@ -129,9 +164,9 @@ class Connection:
         """The first is the one in use."""
         self._use_proxy = use_proxy
         self._session_timeout = session_timeout
-        self._security = security
+        self._security: Callable[[], Security | None] = lambda: with_current_token(security())
         self._client_id = client_id
-        self._lock = threading.Lock()
+        self._renewal = Renewal(self._security, self._renew)
         self._pid = os.getpid()
 
     @property
@@ -153,7 +188,20 @@ class Connection:
     def open(self, address: str | None = None) -> Link:
         """A new link, with the credentials as they are now. The caller closes it."""
         self.check_process()
-        link = Link(address or self.address, self._security(), self._client_id, self._use_proxy, self._session_timeout)
+        return self._open(address or self.address, self._security())
+
+    def is_current(self, link: Link) -> bool:
+        """True if a new link would go to the same broker, with the same credentials."""
+        self.check_process()
+        return link.address == self.address and link.security == self._security()
+
+    def _renew(self, address: str, security: Security | None, tickets: list[str]) -> None:
+        with contextlib.closing(self._open(address, security)) as link:
+            request = log.RenewCredentialsRequest(tickets=tickets)
+            link.call("LogService/RenewCredentials", request, log.RenewCredentialsResponse, _RENEWAL_TIMEOUT)
+
+    def _open(self, address: str, security: Security | None) -> Link:
+        link = Link(address, security, self._client_id, self._use_proxy, self._session_timeout, self._renewal)
         if self.cluster_id and link.address not in self.listed:
             # Another cluster may have taken the address since it was learned.
             link.require_cluster(self.cluster_id)
@@ -161,16 +209,15 @@ class Connection:
 
     def prefer(self, learned: Sequence[str]) -> None:
         """Later links go to these brokers, and to the listed ones if all of them fail."""
-        with self._lock:
-            self._addresses = list(dict.fromkeys([*learned, *self.listed]))
-            self.is_outdated = False
+        self._addresses = list(dict.fromkeys([*learned, *self.listed]))
+        self.is_outdated = False
 
     def avoid(self, link: Link) -> None:
         """Moves on to the next broker, unless another stream has done so already."""
-        with self._lock:
-            self.is_outdated = True
-            if self.address == link.address:
-                self._addresses = [*self._addresses[1:], link.address]
+        first, *others = self._addresses
+        if first == link.address:
+            self._addresses = [*others, first]
+        self.is_outdated = True
 
 
 class Retries:
@@ -197,5 +244,5 @@ class Retries:
         return min(1.0, 0.025 * 2.0 ** min(self._failures, 6)) * random.uniform(0.5, 1.0)
 
 
-def _serialize(message: Message) -> bytes:
-    return bytes(message.SerializeToString())
+def _serialize(message: Request) -> bytes:
+    return message.SerializeToString()

@@ -10,9 +10,10 @@ from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import SupportsFloat
+from typing import Any, SupportsFloat
 
 from ._connection import LOG
+from ._handler_sends import SendTracker
 from ._records import Record
 from .v1 import log_service_pb2 as log
 
@@ -51,7 +52,7 @@ class UnusableHandler(TypeError):
         super().__init__("the handler is a generator, whose body would not run; use a function or an async function")
 
 
-def check_handler(handler: Callable[[Delivery], object]) -> None:
+def check_handler(handler: Callable[[Any], object]) -> None:
     if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
         raise UnusableHandler()
 
@@ -59,7 +60,7 @@ def check_handler(handler: Callable[[Delivery], object]) -> None:
 class Handling:
     """One handler, for use by several threads. All its coroutines share one event loop, as asyncio's clients need."""
 
-    def __init__(self, handler: Callable[[Delivery], object]) -> None:
+    def __init__(self, handler: Callable[[Any], object]) -> None:
         check_handler(handler)
         self._handler = handler
         self._lock = threading.Lock()
@@ -70,7 +71,7 @@ class Handling:
         """Runs the handler in the span. Raises UnusableHandler, and what is no Exception, such as SystemExit."""
         try:
             with span:
-                self._finish(self._handler(delivery))
+                self._call_and_await_sends(delivery)
         except UnusableHandler:
             raise
         except Reject as rejection:
@@ -84,6 +85,14 @@ class Handling:
             return log.WorkRequest.Settle(action="WORK_ACTION_RETRY", reason=_reason(error, repr))
         return log.WorkRequest.Settle(action="WORK_ACTION_ACK")
 
+    def call(self, argument: object) -> None:
+        """Also waits for the work that the handler has only begun."""
+        result = self._handler(argument)
+        while inspect.isawaitable(result) or isinstance(result, Future):
+            result = (result if isinstance(result, Future) else self._on_loop(result)).result()
+        if inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise UnusableHandler()
+
     def close(self) -> None:
         """Ends the event loop, after the last call."""
         if self._thread is not None:
@@ -91,12 +100,17 @@ class Handling:
             loop.call_soon_threadsafe(closing.set)
             self._thread.join()
 
-    def _finish(self, result: object) -> None:
-        """Waits for the work that a call has only begun."""
-        while inspect.isawaitable(result) or isinstance(result, Future):
-            result = (result if isinstance(result, Future) else self._on_loop(result)).result()
-        if inspect.isgenerator(result) or inspect.isasyncgen(result):
-            raise UnusableHandler()
+    def _call_and_await_sends(self, delivery: Delivery) -> None:
+        tracker = SendTracker()
+        tracker.join()
+        tracker.is_open = True
+        try:
+            self.call(delivery)
+            sends = tracker.sends
+        finally:
+            tracker.finish()
+        if sends:
+            sends.wait()
 
     def _on_loop(self, work: Awaitable[object]) -> "Future[object]":
         ended: Future[object] = Future()

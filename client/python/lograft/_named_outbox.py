@@ -1,22 +1,20 @@
 """Keeps the records of a named producer until they have an outcome. It has no thread, clock or socket."""
 
-import functools
 import itertools
 from collections import deque
-from collections.abc import Callable
-from concurrent.futures import Future
+from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ._batch import BATCH_BYTES, BATCH_RECORDS, running_future
+from ._batch import BATCH_BYTES, BATCH_RECORDS, BatchRequest
 from ._errors import LograftError, of_failure
 from ._failures import Failures
-from ._outbox import BUFFER_BYTES, BUFFER_RECORDS, LOOKUP_PAUSE_SECONDS, MISSING_TOPIC_SECONDS, REFRESH_SECONDS, Queued
+from ._outbox import BUFFER_BYTES, BUFFER_RECORDS, LOOKUP_PAUSE_SECONDS, MISSING_TOPIC_SECONDS, REFRESH_SECONDS
 from ._partitioner import murmur2, named_producer_id, spread_sequence
-from ._records import Partition, Published, frame
+from ._queued import Queued
+from ._records import Partition, Published, frame_head
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
-_SEQUENCE_MAX = 2**46 - 1
 # Requests grow while this many wait for their response.
 _IN_FLIGHT_MAX = 5
 # After these failures the broker writes the later records of the partition.
@@ -26,7 +24,6 @@ _FAULTS_OF_THE_RECORD = ("RECORD_TOO_LARGE", "INVALID_REQUEST", "INVALID_TIMESTA
 @dataclass
 class _Entry:
     record: Queued
-    future: "Future[Published]"
     partition: int | None
     """It is chosen once, so that a resent record goes to the same partition even if the topic has grown."""
     was_sent: bool = False
@@ -39,12 +36,14 @@ class NamedOutbox:
     failed one would count as a duplicate when the application sends it again.
     """
 
-    def __init__(self, name: str, timeout: float, wake: Callable[[], None]) -> None:
+    def __init__(self, name: str, timeout: float) -> None:
         self._producer_id = named_producer_id(name)
         self._timeout = timeout
-        self._wake = wake
         self.failures = Failures()
-        self.completions: list[Callable[[], None]] = []
+        self.to_notify: list[Queued] = []
+        self.last_number = 0
+        self.end: LograftError | None = None
+        """Why the producer takes no more records."""
         self._entries: dict[int, _Entry] = {}
         """All records without an outcome, by rising sequence."""
         self._unsent: deque[_Entry] = deque()
@@ -55,8 +54,7 @@ class NamedOutbox:
         self._partition_counts: dict[str, tuple[int, float]] = {}
         """Each with the time of its description."""
         self._lookups_due: dict[str, float] = {}
-        self._bytes = self._last_sequence = self._last_id = 0
-        self._end: LograftError | None = None
+        self._bytes = self._last_id = 0
 
     @property
     def count(self) -> int:
@@ -66,20 +64,26 @@ class NamedOutbox:
     def is_drained(self) -> bool:
         return not self._requests
 
-    def has_room(self) -> bool:
-        return self._bytes < BUFFER_BYTES and self.count < BUFFER_RECORDS
+    def room(self) -> tuple[int, int]:
+        return BUFFER_RECORDS - self.count, BUFFER_BYTES - self._bytes
 
     def is_settled_up_to(self, number: int) -> bool:
         return next(iter(self._entries), number + 1) > number
 
-    def add(self, record: Queued) -> "Future[Published]":
-        if self._end:
-            raise self._end
-        if not self._last_sequence < record.number <= _SEQUENCE_MAX:
-            raise ValueError(f"sequences must increase, so {record.number} is not in {self._last_sequence + 1}..{_SEQUENCE_MAX}")
-        frame(record.topic, record.partition, b"")  # A wrong type is raised to the caller.
-        self._last_sequence = record.number
-        entry = self._entries[record.number] = _Entry(record, running_future(), record.partition)
+    def add(self, records: Sequence[Queued], now: float) -> None:
+        for record in records:
+            record.at = now
+            if self.end:
+                self._finish(record, self.end)
+            elif record.number <= self.last_number:
+                message = f"sequences must increase, but {record.number} was published after {self.last_number}"
+                self._finish(record, LograftError("OUT_OF_ORDER_SEQUENCE", message))
+            else:
+                self._add(record)
+
+    def _add(self, record: Queued) -> None:
+        self.last_number = record.number
+        entry = self._entries[record.number] = _Entry(record, record.partition)
         self._bytes += len(record.encoded)
         self._unsent.append(entry)
         count, described_at = self._partition_counts.get(record.topic, (0, 0.0))
@@ -88,9 +92,6 @@ class NamedOutbox:
             self._lookups_due.setdefault(record.topic, record.at)
         else:
             self._place(entry, count)
-        if len(self._requests) < _IN_FLIGHT_MAX:
-            self._wake()
-        return entry.future
 
     def topics_to_describe(self, now: float) -> list[str]:
         return [topic for topic, due in self._lookups_due.items() if due <= now]
@@ -109,7 +110,7 @@ class NamedOutbox:
             else:
                 self._fail_all(error)
 
-    def next_request(self) -> log.PublishBatchRequest | None:
+    def next_request(self) -> BatchRequest | None:
         """A request carries consecutive sequences."""
         taken: list[_Entry] = []
         size = 0
@@ -125,10 +126,8 @@ class NamedOutbox:
             entry.was_sent = True
         self._last_id += 1
         self._requests[self._last_id] = dict(enumerate(taken))
-        framed = b"".join(frame(each.record.topic, each.partition, each.record.encoded) for each in taken)
-        request: log.PublishBatchRequest = log.PublishBatchRequest.FromString(framed)
-        request.correlation_id, request.first_sequence = self._last_id, taken[0].record.number
-        return request
+        framed = b"".join(frame_head(at.record.topic, at.partition, len(at.record.encoded)) + at.record.encoded for at in taken)
+        return BatchRequest(self._last_id, taken[0].record.number, framed)
 
     def on_response(self, response: log.PublishBatchResponse, has_failures: bool) -> LograftError | None:
         """Returns a failure after which records have to be resent on a new stream."""
@@ -184,10 +183,10 @@ class NamedOutbox:
 
     def _fail_all(self, error: LograftError) -> None:
         advice = "; make a new named producer, and resend from the lowest sequence that failed"
-        self._end = LograftError(error.code, error.message + advice)
+        self.end = LograftError(error.code, error.message + advice)
         unknown = LograftError("OUTCOME_UNKNOWN", f"the record may be written: {error}{advice}")
         for entry in list(self._entries.values()):
-            self._settle(entry, unknown if entry.was_sent else self._end)
+            self._settle(entry, unknown if entry.was_sent else self.end)
         self._unsent.clear()
         self._requests.clear()
         self._lookups_due.clear()
@@ -195,8 +194,11 @@ class NamedOutbox:
     def _settle(self, entry: _Entry, outcome: Published | LograftError) -> None:
         del self._entries[entry.record.number]
         self._bytes -= len(entry.record.encoded)
+        self._finish(entry.record, outcome)
+
+    def _finish(self, record: Queued, outcome: Published | LograftError) -> None:
         if isinstance(outcome, LograftError):
-            self.failures.add(outcome, 1, entry.record.number, [entry.record.sender])
-            self.completions.append(functools.partial(entry.future.set_exception, outcome))
-        else:
-            self.completions.append(functools.partial(entry.future.set_result, outcome))
+            self.failures.add(outcome, [record])
+        record.outcome = outcome
+        record.forget_content()
+        self.to_notify.append(record)

@@ -1,17 +1,17 @@
 """Keeps each published record until it has an outcome. It has no thread, clock or socket."""
 
-import functools
+import itertools
 import math
+import operator
 from collections import deque
-from collections.abc import Callable, Sequence
-from concurrent.futures import Future
-from typing import NamedTuple
+from collections.abc import Iterable, Sequence
 
-from ._batch import BATCH_BYTES, BATCH_RECORDS, Batch, Outcome, running_future
+from ._batch import BATCH_BYTES, BATCH_RECORDS, Batch, BatchRequest, Outcome
 from ._errors import LograftError, of_failure, refuses_producer, refuses_stream
 from ._failures import Failures
 from ._partitioner import Partitioner
-from ._records import Partition, Published, frame
+from ._queued import Queued
+from ._records import Partition
 from ._send_window import SendWindow
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
@@ -31,40 +31,26 @@ _TEMPORARY_FROM = 0x3A5C_8000_0000
 _TEMPORARY_TIMEOUT_MAX = 300.0
 
 
-class Queued(NamedTuple):
-    """A record as the application published it."""
-
-    topic: str
-    partition: int | None
-    key: bytes | None
-    encoded: bytes
-    sender: object
-    at: float
-    number: int
-    """Counts the records of a publisher. With a named producer it is the sequence."""
-
-
 class Outbox:
     """A record waits for its topic's description, then joins a batch of its partition, which goes through the window."""
 
-    def __init__(self, timeout: float, wake: Callable[[], None]) -> None:
-        """:param wake: is called when a new record leaves something to send or to look up."""
+    def __init__(self, timeout: float) -> None:
         self._timeout = timeout
-        self._wake = wake
         self._is_temporary = timeout <= _TEMPORARY_TIMEOUT_MAX
         # The records of a batch share a deadline, so they must be of about one age.
         self._batch_seconds = min(1.0, timeout / 10)
         self.window = SendWindow(_TEMPORARY_FROM if self._is_temporary else 0)
         self.failures = Failures()
-        self.completions: list[Callable[[], None]] = []
-        """They run the application's callbacks, so the owner calls them without its lock."""
+        self.to_notify: list[Queued] = []
+        """The records that have got their outcomes. The owner runs their callbacks."""
         self.count = 0
+        self.last_number = 0
         self._bytes = 0
         self._stalled_count = 0
         self._stalled_bytes = 0
         self._partitioners: dict[str, Partitioner] = {}
         self._lookups_due: dict[str, float] = {}
-        self._unplaced: dict[str, deque[tuple[Queued, Future[Published]]]] = {}
+        self._unplaced: dict[str, deque[Queued]] = {}
         self._batches: dict[Batch, None] = {}
         self._newest: dict[Partition, Batch] = {}
 
@@ -72,48 +58,53 @@ class Outbox:
     def is_drained(self) -> bool:
         return self.window.is_drained
 
-    def next_request(self) -> log.PublishBatchRequest | None:
+    def next_request(self) -> BatchRequest | None:
         return self.window.next_request()
 
-    def has_room(self) -> bool:
-        return self._bytes - self._stalled_bytes < BUFFER_BYTES and self.count - self._stalled_count < BUFFER_RECORDS
+    def room(self) -> tuple[int, int]:
+        """How many more records and bytes the buffer takes."""
+        return BUFFER_RECORDS - self.count + self._stalled_count, BUFFER_BYTES - self._bytes + self._stalled_bytes
 
     def is_settled_up_to(self, number: int) -> bool:
         return all(batch.number > number for batch in self._batches) and all(
-            waiting[0][0].number > number for waiting in self._unplaced.values()
+            waiting[0].number > number for waiting in self._unplaced.values()
         )
 
-    def add(self, record: Queued) -> "Future[Published]":
-        partitioner = self._partitioners.get(record.topic)
-        age = record.at - partitioner.described_at if partitioner else math.inf
-        if partitioner and age < 2 * REFRESH_SECONDS:
-            future = self._place(record, partitioner, None)
-        else:
-            frame(record.topic, record.partition, b"")  # A wrong type is raised to the caller.
-            future = running_future()
-            self._unplaced.setdefault(record.topic, deque()).append((record, future))
-        if age >= REFRESH_SECONDS and record.topic not in self._lookups_due:
-            self._lookups_due[record.topic] = record.at
-            self._wake()
-        self.count += 1
-        self._bytes += len(record.encoded)
-        return future
+    def add(self, records: Sequence[Queued], now: float) -> None:
+        for number, record in enumerate(records, self.last_number + 1):
+            record.number, record.at = number, now
+            self._bytes += len(record.encoded)
+        self.last_number += len(records)
+        self.count += len(records)
+        for topic, run in itertools.groupby(records, operator.attrgetter("topic")):
+            partitioner = self._partitioners.get(topic)
+            age = now - partitioner.described_at if partitioner else math.inf
+            if partitioner and age < 2 * REFRESH_SECONDS:
+                self._place(topic, run, partitioner)
+            else:
+                self._unplaced.setdefault(topic, deque()).extend(run)
+            if age >= REFRESH_SECONDS:
+                self._lookups_due.setdefault(topic, now)
 
-    def _place(self, record: Queued, partitioner: Partitioner, future: "Future[Published] | None") -> "Future[Published]":
-        topic, index, key, encoded, sender, at, number = record
-        size = len(encoded)
-        if index is None:
-            index = partitioner.choose(key, size, self.window.stalled)
-        framed, partition = frame(topic, index, encoded), (topic, index)
-        batch = self._newest.get(partition)
-        is_full = batch is not None and (batch.unsettled == BATCH_RECORDS or batch.size + size > BATCH_BYTES)
-        if batch is None or is_full or batch.sequence or at - batch.opened_at > self._batch_seconds:
-            batch = self._newest[partition] = Batch(partition, number, at)
-            self._batches[batch] = None
-            self.window.add(batch)
-            if is_full or self.window.is_open:
-                self._wake()
-        return batch.add(framed, size, sender, future)
+    def _place(self, topic: str, records: Iterable[Queued], partitioner: Partitioner) -> None:
+        for record in records:
+            size = len(record.encoded)
+            if record.partition is None:
+                record.partition = partitioner.choose(record.key, size, self.window.stalled)
+            partition = topic, record.partition
+            batch = self._newest.get(partition)
+            if (
+                batch is None
+                or batch.sequence
+                or len(batch.records) == BATCH_RECORDS
+                or batch.size + size > BATCH_BYTES
+                or record.at - batch.opened_at > self._batch_seconds
+            ):
+                batch = self._newest[partition] = Batch(partition, record.number, record.at)
+                self._batches[batch] = None
+                self.window.add(batch)
+            batch.records.append(record)
+            batch.size += size
 
     def topics_to_describe(self, now: float) -> list[str]:
         return [topic for topic, due in self._lookups_due.items() if due <= now]
@@ -123,8 +114,7 @@ class Outbox:
         self._lookups_due.pop(name, None)
         if not topic.HasField("failure"):
             partitioner = self._partitioners[name] = Partitioner(name, [each.leader >= 0 for each in topic.partitions], now)
-            for record, future in self._unplaced.pop(name, ()):
-                self._place(record, partitioner, future)
+            self._place(name, self._unplaced.pop(name, ()), partitioner)
             return
         self._partitioners.pop(name, None)
         error = of_failure(topic.failure)
@@ -154,13 +144,13 @@ class Outbox:
         takes_refusal = self._is_temporary and not batch.may_be_written
         outcomes: list[Outcome] = []
         to_retry = None
-        for result in results:
+        for record, result in zip(batch.records, results, strict=True):
             error = self._judge(of_failure(result.failure), batch) if result.HasField("failure") else None
             if error and error.retriable and not (takes_refusal and refuses_producer(error)):
                 batch.may_be_written, to_retry = True, error
                 break
             if error:
-                self.failures.add(error, 1, batch.number, batch.senders)
+                self.failures.add(error, [record])
                 if error.code in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION"):
                     self._partitioners.pop(batch.partition[0], None)
             outcomes.append(error or result)
@@ -204,24 +194,26 @@ class Outbox:
             in_flight = self.window.in_flight()
             for batch in late:
                 error = failure("{}-{}".format(*batch.partition), batch.may_be_written or batch in in_flight)
-                self.failures.add(error, batch.unsettled, batch.number, batch.senders)
+                self.failures.add(error, batch.records)
                 self._settle(batch, [error] * batch.unsettled)
             self.window.drop_settled()
 
     def _fail_unplaced(self, topic: str, queued_until: float, error: LograftError) -> None:
         waiting = self._unplaced.get(topic)
-        while waiting and waiting[0][0].at <= queued_until:
-            record, future = waiting.popleft()
+        while waiting and waiting[0].at <= queued_until:
+            record = waiting.popleft()
             self.count -= 1
             self._bytes -= len(record.encoded)
-            self.failures.add(error, 1, record.number, [record.sender])
-            self.completions.append(functools.partial(future.set_exception, error))
+            self.failures.add(error, [record])
+            record.outcome = error
+            record.forget_content()
+            self.to_notify.append(record)
         if not waiting:
             self._unplaced.pop(topic, None)
             self._lookups_due.pop(topic, None)
 
     def _settle(self, batch: Batch, outcomes: Sequence[Outcome]) -> None:
-        self.completions += batch.settle(outcomes)
+        self.to_notify += batch.settle(outcomes)
         self.count -= len(outcomes)
         if not batch.unsettled:
             self._bytes -= batch.size

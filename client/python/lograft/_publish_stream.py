@@ -4,14 +4,14 @@ import queue
 import threading
 from collections.abc import Callable, Iterator
 
-from ._batch import BATCH_RECORDS
+from ._batch import BATCH_RECORDS, BatchRequest
 from ._connection import Link
 from ._errors import LograftError, refuses_stream
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
 Event = log.PublishBatchResponse | metadata_pb2.DescribeTopicsResponse | LograftError
-Call = Callable[[Link, Iterator[log.PublishBatchRequest]], Iterator[log.PublishBatchResponse]]
+Call = Callable[[Link, Iterator[BatchRequest]], Iterator[log.PublishBatchResponse]]
 
 _LOOKUP_TIMEOUT = 20.0
 
@@ -30,11 +30,11 @@ class PublishStream:
         self._call = call
         self._unsent_name = producer_name
         self._wake = wake
-        self._requests: queue.SimpleQueue[log.PublishBatchRequest | None] = queue.SimpleQueue()
+        self._requests: queue.SimpleQueue[BatchRequest | None] = queue.SimpleQueue()
         self._events: queue.SimpleQueue[Event] = queue.SimpleQueue()
         self._threads: list[threading.Thread] = []
 
-    def send(self, request: log.PublishBatchRequest) -> None:
+    def send(self, request: BatchRequest) -> None:
         request.producer_name, self._unsent_name = self._unsent_name, ""
         self._requests.put(request)
         if request.producer_name:
@@ -91,11 +91,11 @@ class PublishStream:
         self._wake()
 
 
-def in_batches(link: Link, batches: Iterator[log.PublishBatchRequest]) -> Iterator[log.PublishBatchResponse]:
+def in_batches(link: Link, batches: Iterator[BatchRequest]) -> Iterator[log.PublishBatchResponse]:
     return link.stream("LogService/PublishBatch", batches, log.PublishBatchResponse)
 
 
-def one_by_one(link: Link, batches: Iterator[log.PublishBatchRequest]) -> Iterator[log.PublishBatchResponse]:
+def one_by_one(link: Link, batches: Iterator[BatchRequest]) -> Iterator[log.PublishBatchResponse]:
     """For a broker of version 0.3.0 or older."""
     requests = (
         log.PublishRequest(

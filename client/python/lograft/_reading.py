@@ -1,5 +1,7 @@
 """The state of one Subscribe stream. It has no thread and no socket."""
 
+import math
+import time
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
@@ -8,7 +10,9 @@ from typing import Any
 from ._connection import LOG
 from ._credit import GrowingCredit
 from ._errors import LograftError, of_failure
+from ._handled_offsets import HandledOffsets
 from ._records import Partition, Record, from_wire
+from ._shield import is_aborted
 from .v1 import log_service_pb2 as log
 
 # Another member has the partition now, and gets its uncommitted records again.
@@ -18,6 +22,7 @@ MISSING = ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION")
 _TAKEN_AWAY = (*FENCED, *MISSING)
 # A batch may become a transaction, whose size is limited.
 _JOINED_BYTES_MAX = 1 << 20
+TICK = 0.1
 
 Callback = Callable[[list[Partition]], object]
 
@@ -64,7 +69,7 @@ class Reading:
         self._callbacks = callbacks
         self._commits_start = commits_start
         self._deliveries: deque[_Delivery] = deque()
-        self._uncommitted: dict[Partition, int] = {}
+        self.handled = HandledOffsets()
         self._paused: set[Partition] = set()
         """A partition stays here when it is taken away, because the pause may reach the broker after it has come back."""
         self._seeks: dict[Partition, list[log.SubscribeRequest.SeekTarget]] = {}
@@ -112,6 +117,7 @@ class Reading:
         if response.revoked:
             revoked = _partitions(response.revoked)
             self._call_back(self._callbacks.on_revoke, revoked)
+            self.await_sends()
             self.commit()
             self._drop(revoked)
             self._send(log.SubscribeRequest(release=log.SubscribeRequest.Release(partitions=response.revoked)))
@@ -154,6 +160,13 @@ class Reading:
             taken += [from_wire(delivery.records.popleft()) for _ in range(min(count - len(taken), len(delivery.records)))]
         return taken
 
+    def take_next(self) -> Record | None:
+        """The next record of the current response, for which nothing has to be sent."""
+        if self._deliveries and (delivery := self._deliveries[0]).records:
+            self.membership = delivery.membership
+            return from_wire(delivery.records.popleft())
+        return None
+
     def put_back(self, records: list[Record]) -> None:
         """Undoes the last :meth:`take`."""
         for record in reversed(records):
@@ -165,13 +178,22 @@ class Reading:
         """Notes that the records below the offset are handled."""
         self.positions[partition] = offset
         if self._has_group:
-            self._uncommitted[partition] = offset
+            self.handled.newest[partition] = offset
+
+    def await_sends(self, timeout: float = math.inf) -> bool:
+        """Waits for what the handlers have published, so that the next commit has all their records."""
+        deadline = time.monotonic() + timeout
+        while not self.handled.collect(min(TICK, deadline - time.monotonic())):
+            if is_aborted() or time.monotonic() >= deadline:
+                return False
+        return True
 
     def commit(self) -> None:
-        if self._uncommitted:
-            self._send(log.SubscribeRequest(commit=log.SubscribeRequest.Commit(positions=to_positions(self._uncommitted))))
-            self.unanswered_commits += len(self._uncommitted)
-            self._uncommitted.clear()
+        self.handled.collect()
+        if ready := self.handled.ready:
+            self._send(log.SubscribeRequest(commit=log.SubscribeRequest.Commit(positions=to_positions(ready))))
+            self.unanswered_commits += len(ready)
+            ready.clear()
 
     def seek(self, targets: Mapping[Partition, log.SubscribeRequest.SeekTarget]) -> None:
         """The targets need not name their partitions."""
@@ -240,7 +262,7 @@ class Reading:
         partition = result.topic, result.partition
         LOG.warning("offset %d of %s-%d was not committed: %s", result.offset, *partition, error)
         if error.retriable and self.positions.get(partition) == result.offset:
-            self._uncommitted[partition] = result.offset
+            self.handled.ready[partition] = result.offset
 
     def _lose(self, partitions: Collection[Partition]) -> None:
         # A partition that was released too late is reported as lost too, but the application knows that it is gone.
@@ -257,11 +279,11 @@ class Reading:
             raise
 
     def _drop(self, partitions: Collection[Partition]) -> None:
+        self.handled.drop(set(partitions))
         self._drop_records(set(partitions))
         for partition in partitions:
             self.assigned.discard(partition)
             self.positions.pop(partition, None)
-            self._uncommitted.pop(partition, None)
 
     def _drop_records(self, partitions: Collection[Partition]) -> None:
         """Their credit goes back with that of the handled records."""

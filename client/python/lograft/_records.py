@@ -100,15 +100,16 @@ def encode(
     return record
 
 
-def frame(topic: str, partition: int | None, record: bytes) -> bytes:
-    """A PublishBatchRequest with this encoded record alone."""
-    start = _place(topic, partition) + _head(3, len(record))
-    return _head(2, len(start) + len(record)) + start + record
+def frame_head(topic: str, partition: int | None, size: int) -> bytes:
+    """With an encoded record of this size after it, this is a PublishBatchRequest with that record alone."""
+    start = encode_place(topic, partition) + _head(3, size)
+    return _head(2, len(start) + size) + start
 
 
 @functools.lru_cache(maxsize=4096, typed=True)
-def _place(topic: str, partition: int | None) -> bytes:
-    return bytes(log.PublishOneRequest(topic=topic, partition=partition).SerializeToString())
+def encode_place(topic: str, partition: int | None) -> bytes:
+    """Raises TypeError or ValueError for what a request cannot carry."""
+    return log.PublishOneRequest(topic=topic, partition=partition).SerializeToString()
 
 
 @functools.lru_cache(maxsize=4096)
@@ -121,16 +122,21 @@ def _head(field_number: int, size: int) -> bytes:
     return bytes([*head, size])
 
 
-def from_wire(record: log.LogRecord) -> Record:
-    return Record(
-        record.topic,
-        record.partition,
-        record.offset,
-        record.key if record.HasField("key") else None,
-        record.value if record.HasField("value") else None,
-        tuple((header.key, header.value if header.HasField("value") else None) for header in record.headers),
-        record.timestamp_ms,
-    )
+def from_wire(wire: log.LogRecord) -> Record:
+    """Fills the record in one step. The constructor of a frozen dataclass would double the CPU time of reading."""
+    record = object.__new__(Record)
+    key, value, headers = wire.key, wire.value, wire.headers
+    fields = {
+        "topic": wire.topic,
+        "partition": wire.partition,
+        "offset": wire.offset,
+        "key": key if key or wire.HasField("key") else None,
+        "value": value if value or wire.HasField("value") else None,
+        "headers": tuple([(each.key, each.value if each.HasField("value") else None) for each in headers]) if headers else (),
+        "timestamp_ms": wire.timestamp_ms,
+    }
+    object.__setattr__(record, "__dict__", fields)
+    return record
 
 
 def epoch_ms(time: datetime | float) -> int:

@@ -3,7 +3,8 @@
 import base64
 import codecs
 import os
-from dataclasses import dataclass, field
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ._errors import LograftError
@@ -25,7 +26,8 @@ class Security:
     """The authorities to trust. None: gRPC's public authorities."""
     user: str | None = None
     password: str | None = field(default=None, repr=False)
-    token: str | None = field(default=None, repr=False)
+    token: str | Callable[[], str] | None = field(default=None, repr=False)
+    """A function is called about once a second, on any thread. It keeps its token, and gets a new one before that expires."""
     certificate: bytes | None = field(default=None, repr=False)
     key: bytes | None = field(default=None, repr=False)
 
@@ -61,9 +63,23 @@ class Security:
             raise LograftError("INVALID_CONFIG", f"{files} is not a usable security directory: {error}") from error
 
 
+def with_current_token(security: Security | None) -> Security | None:
+    if security is None or not callable(security.token):
+        return security
+    try:
+        token = security.token()
+    except Exception as error:
+        raise LograftError("UNAVAILABLE", f"the function for the token has failed: {error!r}") from error
+    if not isinstance(token, str):
+        raise LograftError("INVALID_CONFIG", f"the function for the token has returned {type(token).__name__}, not str")
+    return replace(security, token=token)
+
+
 def authorization(security: Security) -> list[tuple[str, str]]:
     """The metadata that signs a call in."""
-    if security.token is not None:
+    if isinstance(security.token, str):
+        if not (security.token.isascii() and security.token.isprintable()):
+            raise LograftError("INVALID_CONFIG", "the token is not one line of printable ASCII")
         return [("authorization", f"Bearer {security.token}")]
     if security.user is not None:
         login = base64.b64encode(f"{security.user}:{security.password}".encode()).decode()

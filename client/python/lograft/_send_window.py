@@ -4,7 +4,7 @@ from collections import deque
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from ._batch import BATCH_BYTES, BATCH_RECORDS, Batch
+from ._batch import BATCH_BYTES, BATCH_RECORDS, Batch, BatchRequest
 from ._records import Partition
 from .v1 import log_service_pb2 as log
 
@@ -53,7 +53,7 @@ class SendWindow:
     def add(self, batch: Batch) -> None:
         self._ready.append(batch)
 
-    def next_request(self) -> log.PublishBatchRequest | None:
+    def next_request(self) -> BatchRequest | None:
         batches = self._take() if len(self._timely) < _FULL_IN_FLIGHT_MAX else []
         if not batches:
             return None
@@ -67,12 +67,8 @@ class SendWindow:
         self._last_id += 1
         self._requests[self._last_id] = sent
         self._timely.add(self._last_id)
-        # Protobuf reads messages that follow each other as one, with all of their records.
-        request: log.PublishBatchRequest = log.PublishBatchRequest.FromString(b"".join(each.encoded() for each in batches))
-        request.correlation_id = self._last_id
-        request.first_sequence = batches[0].sequence
-        request.partial_responses = True
-        return request
+        encoded = b"".join(each.encoded() for each in batches)
+        return BatchRequest(self._last_id, batches[0].sequence, encoded, partial_responses=True)
 
     def _take(self) -> list[Batch]:
         taken: list[Batch] = []

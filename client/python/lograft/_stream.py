@@ -1,5 +1,6 @@
 """A stream whose responses wait in a queue, so that its owner can look for them without blocking."""
 
+import contextlib
 import queue
 import threading
 import time
@@ -35,31 +36,35 @@ class QueuedStream(Generic[Response]):
         self.link = link
         self.has_ended = False
         """True once the broker has ended the stream without an error."""
-        self.has_failed = False
-        """True as soon as the stream has ended with an error, even if earlier responses still wait."""
         self.first_response: Response | None = None
-        self._is_closed = False
+        self._failure: LograftError | None = None
+        self._is_closed = self._is_over = False
         self._requests: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
-        self._responses: queue.SimpleQueue[Response | LograftError | None] = queue.SimpleQueue()
+        self._responses: queue.SimpleQueue[Response | None] = queue.SimpleQueue()
+        """None only wakes the owner, which might lose it to an interrupt."""
         link.promise_heartbeats()
         responses = link.stream(method, self._with_heartbeats(heartbeat), response)
         threading.Thread(target=self._collect, args=(responses, on_failure), name="lograft-receive", daemon=True).start()
+
+    @property
+    def has_failed(self) -> bool:
+        """True as soon as the stream has ended with an error, even if earlier responses still wait."""
+        return self._failure is not None
 
     def send(self, request: Message) -> None:
         self._requests.put(request)
 
     def receive(self, timeout: float) -> Response | None:
         """The next response, or None if there is none in time. Raises the error with which the stream ended."""
-        try:
-            item = self._responses.get(timeout=timeout)
-        except queue.Empty:
-            return None
-        if isinstance(item, LograftError):
-            self._responses.put(item)
-            raise item
-        if item is None:
-            self.has_ended = True
-        return item
+        was_over = self._is_over
+        with contextlib.suppress(queue.Empty):
+            if (response := self._responses.get(timeout=0 if was_over else timeout)) is not None:
+                return response
+            was_over = True
+        if was_over and self._failure:
+            raise self._failure
+        self.has_ended = was_over
+        return None
 
     def finish(self) -> None:
         """Closes the sending side. The broker then answers what is open, and ends the stream."""
@@ -93,9 +98,9 @@ class QueuedStream(Generic[Response]):
                 elif not each.ListFields():
                     continue  # The answer to a heartbeat.
                 self._responses.put(each)
-            self._responses.put(None)
         except LograftError as error:
-            self.has_failed = True
-            self._responses.put(error)
-            if not self._is_closed:
-                on_failure(error)
+            self._failure = error
+        self._is_over = True
+        self._responses.put(None)
+        if self._failure and not self._is_closed:
+            on_failure(self._failure)

@@ -6,11 +6,11 @@ from collections.abc import Callable
 
 from ._connection import Link
 from ._errors import LograftError
-from ._reading import Reading
+from ._reading import TICK, Reading
+from ._shield import is_aborted
 from ._stream import QueuedStream
 from .v1 import log_service_pb2 as log
 
-TICK = 0.1
 _ANSWER_TIMEOUT = 30.0
 
 
@@ -26,6 +26,10 @@ class SubscribeStream(QueuedStream[log.SubscribeResponse]):
         """True if the broker is known to be of version 0.6.0 or older."""
         return self.first_response is not None and not self.first_response.started
 
+    def is_quiet(self) -> bool:
+        """True if the stream is open, and no response waits."""
+        return not self._deferred and self._responses.empty() and not self._is_over
+
     def next_response(self, timeout: float) -> log.SubscribeResponse | None:
         return self._deferred.popleft() if self._deferred else self.receive(timeout)
 
@@ -37,12 +41,15 @@ class SubscribeStream(QueuedStream[log.SubscribeResponse]):
         """Commits what was handled, and raises LograftError if that fails."""
         reading.commit_failure = None
         reading.commit()
-        self._await(reading, "commit", lambda: reading.unanswered_commits <= 0, timeout)
+        self._await(reading, "commit", lambda: reading.unanswered_commits <= 0 or is_aborted(), timeout)
         if reading.commit_failure:
             raise reading.commit_failure
 
     def await_seeks(self, reading: Reading) -> None:
-        self._await(reading, "seek", lambda: sum(len(each.sought) for each in self._deferred) >= reading.unanswered_seeks)
+        def is_answered() -> bool:
+            return sum(len(each.sought) for each in self._deferred) >= reading.unanswered_seeks or is_aborted()
+
+        self._await(reading, "seek", is_answered)
 
     def leave(self, reading: Reading, timeout: float) -> None:
         """Closes the sending side, and waits for the answers to the last commits."""

@@ -2,18 +2,24 @@
 
 import contextlib
 import math
+import operator
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator
+import uuid
+from collections.abc import Callable, Generator, Iterable, Iterator
 from datetime import datetime
+from typing import Any, TypeVar, overload
 
 from . import _process
 from ._connection import LOG, PROBE_TIMEOUT, Connection, Link, Retries
 from ._credit import GrowingCredit
 from ._errors import LograftError
-from ._reading import FENCED, MISSING, NO_CALLBACKS, Callbacks, Reading, to_positions
+from ._handler_sends import SendTracker
+from ._handling import Handling
+from ._reading import FENCED, MISSING, NO_CALLBACKS, TICK, Callbacks, Reading, to_positions
 from ._records import Message, Partition, Record, epoch_ms
-from ._subscribe_stream import TICK, SubscribeStream
+from ._shield import shielded
+from ._subscribe_stream import SubscribeStream
 from ._timeouts import DEFAULT_TIMEOUTS, Pace
 from ._topic_changes import TopicChanges
 from ._tracing import TransactionSends, processing
@@ -21,6 +27,9 @@ from ._transaction_packer import TransactionPacker, records_per_transaction
 from ._transactions import transact
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
+
+_T = TypeVar("_T")
+Transformation = Callable[[Record], Iterable[Message]]
 
 _CLOSE_TIMEOUT = 10.0
 _ASSIGNMENT_TIMEOUT = 30.0
@@ -32,8 +41,10 @@ POLLED_AFTER_END = "the subscription has ended; check has_ended before you poll"
 class Subscription:
     """Records to iterate over or to poll, once and on one thread. Only :meth:`stop` may be called from elsewhere.
 
-    A record counts as handled when you ask for the next one, and only handled records are committed. So the record at
-    which you leave the loop, by `break` or an exception, is delivered again.
+    A record counts as handled when you ask for the next one. It is committed once the records that you have published
+    meanwhile are written. So the record at which you leave the loop, by `break` or an exception, is delivered again.
+
+    An interrupt while the subscription reads closes it. Any other call that is interrupted has its whole effect or none.
     """
 
     def __init__(
@@ -49,6 +60,7 @@ class Subscription:
         self._grows = grows
         self._connection = connection
         self._start = start
+        self._has_group = bool(start.group)
         self._callbacks = callbacks
         self._idle_timeout = math.inf if idle_timeout is None else idle_timeout
         self._pace = Pace(start.max_poll_interval_ms / 1000, may_extend=extends_interval)
@@ -58,6 +70,8 @@ class Subscription:
         self._changes = TopicChanges()
         self._current: list[Record] = []
         """The records that the application holds, and that do not count as handled yet."""
+        self._sends = SendTracker()
+        self._has_raised_send_failure = False
         self._has_dropped_current = False
         """True if the subscription was closed while the application held records."""
         self._commit_error: LograftError | None = None
@@ -85,18 +99,23 @@ class Subscription:
         self.close()
 
     def __iter__(self) -> Iterator[Record]:
-        for batch in self.batches(1):
-            yield batch[0]
+        return self._iterate(1, operator.itemgetter(0))
 
     def batches(self, max_records: int = 500) -> Iterator[list[Record]]:
         """Iterates over lists of records. A list counts as handled when you ask for the next one."""
+        return self._iterate(max_records, list)
+
+    def process(self, handler: Callable[[Record], object]) -> None:
+        """Calls the handler for each record, until the subscription ends. Only its return confirms the record.
+
+        An exception closes the subscription, and is raised. A coroutine or future that the handler returns is awaited.
+        """
+        self._process(Handling(handler), None)
+
+    def process_batches(self, handler: Callable[[list[Record]], object], *, max_records: int = 500) -> None:
+        """As :meth:`process`, for lists of records. If the handler fails, its whole list is delivered again."""
         _check_count(max_records)
-        with self._loop():
-            self._mark_handled()
-            while records := self._next(max_records):
-                self._current = records
-                yield list(records)
-                self._mark_handled()
+        self._process(Handling(handler), max_records)
 
     def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
         """Waits up to `timeout` seconds for records. The list counts as handled at the next poll or commit.
@@ -110,58 +129,50 @@ class Subscription:
         if self._is_end_polled:
             raise ValueError(POLLED_AFTER_END)
         self._owner = threading.current_thread()
-        self._mark_handled()
         try:
-            self._current = self._next(max_records, time.monotonic() + timeout)
+            if not self._next(max_records, time.monotonic() + timeout) and self._is_stopped:
+                self._is_end_polled = True
+                self.close()
+            return list(self._current)
         except BaseException:
             self.close()
             raise
-        if self._is_stopped and not self._current:
-            self._is_end_polled = True
-            self.close()
-        return list(self._current)
 
-    def transform(
-        self, transactional_id: str, function: Callable[[Record], Iterable[Message]], *, max_records: int = 500
-    ) -> None:
+    @overload
+    def transform(self, function: Transformation, /, *, max_records: int = 500) -> None: ...
+
+    @overload
+    def transform(self, transactional_id: str, function: Transformation, *, max_records: int = 500) -> None: ...
+
+    def transform(self, transactional_id: Any = None, function: Any = None, *, max_records: int = 500) -> None:
         """Writes the function's messages for each record exactly once, until the subscription ends.
 
         The results of up to `max_records` records and their offsets are one transaction. It ends earlier if it would
         exceed a limit of the broker. A slow function gets only as many records as it handles in about a second. After a
-        failure the function is called again for these records. Each running process needs its own `transactional_id`.
+        failure the function is called again for these records.
+
+        :param transactional_id: each running process needs its own. By default it is the group's name with a random suffix.
         """
+        transactional_id, function = id_and_function(transactional_id, function)
         if not self._start.group or max_records < 1:
             raise ValueError("transform needs a group, and max_records of at least 1")
         if self._owner is not None:
             raise ValueError("a subscription is read only once; subscribe again")
         self._start.transactional = True
-        with self._loop(), self._inside():
-            count = 1
-            while records := self._next(count):
-                template = log.TransactRequest(
-                    transactional_id=transactional_id, group=self._start.group, membership=self._reading.membership
-                )
-                with TransactionSends(self._connection) as sends:
-                    seconds = self._transform(records, function, TransactionPacker(template), sends)
-                count = min(records_per_transaction(count, len(records), seconds), max_records)
+        chosen_id = f"{self._start.group}-{uuid.uuid4()}" if transactional_id is None else transactional_id
+        self._run_loop(lambda: self._transform_all(chosen_id, function, max_records))
 
     def trace(self, record: Record) -> contextlib.AbstractContextManager[None]:
         """For a `with` around your work on a record, which then continues its trace. Does nothing without OpenTelemetry."""
         return processing(self._connection, record, self._start.group)
 
     def commit(self) -> None:
-        """Commits now, including the current record, and waits for the broker. Raises LograftError if that fails."""
+        """Commits now, including the current record, and waits for its sends and for the broker. Raises LograftError."""
         if not self._start.group or self._owner is None or self._has_dropped_current:
             raise ValueError("commit needs a group, and is called inside the loop or after a poll")
-        if self._stream is None:
-            return  # The application holds no record while there is no stream.
-        with self._inside():
-            self._mark_handled()
-            try:
-                self._stream.await_commits(self._reading)
-            except LograftError as error:
-                self._commit_error = error
-                raise
+        # The application holds no record while there is no stream.
+        if (stream := self._stream) is not None:
+            self._whole(lambda: self._commit(stream))
 
     def assignment(self) -> list[Partition]:
         """The (topic, partition) pairs that this subscription reads now. Empty until reading has begun."""
@@ -188,11 +199,12 @@ class Subscription:
     def pause(self, partitions: Iterable[Partition] | None = None) -> None:
         """Returns no more records of these partitions, or of all assigned ones, until they are resumed or reassigned."""
         chosen = self._choose("pause", partitions)
-        self._reading.pause(chosen)
+        self._whole(lambda: self._reading.pause(chosen))
 
     def resume(self, partitions: Iterable[Partition] | None = None) -> None:
         """Continues these paused partitions, or all of them. Other partitions are ignored."""
-        self._reading.resume(self._reading.assigned if partitions is None else set(partitions))
+        chosen = self._reading.assigned if partitions is None else set(partitions)
+        self._whole(lambda: self._reading.resume(chosen))
 
     @property
     def has_ended(self) -> bool:
@@ -207,15 +219,21 @@ class Subscription:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
         stream, owner = self._stream, self._owner
-        if stream is None or self._is_inside or (owner and owner.is_alive() and owner is not threading.current_thread()):
+        if self._is_inside or (owner and owner.is_alive() and owner is not threading.current_thread()):
             return
+        self._sends.finish()
+        if stream is not None:
+            self._inside(lambda: self._close(stream, math.inf if timeout is None else timeout))
+
+    def _close(self, stream: SubscribeStream, timeout: float) -> None:
         dropped, self._current = self._current, []  # A commit in on_revoke must not include them.
-        with self._inside():
-            try:
-                self._give_up_partitions(stream)
-            finally:
-                self._has_dropped_current = bool(dropped)
-                self._leave(stream, _CLOSE_TIMEOUT if timeout is None else min(timeout, _CLOSE_TIMEOUT))
+        try:
+            self._give_up_partitions(stream)
+        finally:
+            self._has_dropped_current |= bool(dropped)
+            shielded(lambda: self._leave(stream, timeout))
+        if not self._has_raised_send_failure:
+            self._raise_send_failure()
 
     def _give_up_partitions(self, stream: SubscribeStream) -> None:
         try:
@@ -247,66 +265,158 @@ class Subscription:
 
     def _commit_handled(self, timeout: float) -> None:
         """Commits without the current record, if this thread may do so now. The end of the loop reports a failure."""
-        if self._stream is not None and self._is_owner() and not self._is_inside:
-            with self._inside(), contextlib.suppress(LograftError):
-                self._stream.await_commits(self._reading, min(timeout, _CLOSE_TIMEOUT))
+        if (stream := self._stream) is not None and self._is_owner() and not self._is_inside:
+            with contextlib.suppress(LograftError):
+                self._whole(lambda: stream.await_commits(self._reading, min(timeout, _CLOSE_TIMEOUT)))
 
     def _put_back(self) -> None:
-        """Undoes the last poll, whose records have not reached the application."""
+        """Undoes the last poll, whose result has not reached the application."""
         self._reading.put_back(self._current)
         self._current, self._taken_count = [], 0
+        self._is_end_polled = self._sends.is_open = False
 
-    @contextlib.contextmanager
-    def _loop(self) -> Iterator[None]:
+    def _iterate(self, max_records: int, present: Callable[[list[Record]], _T]) -> Generator[_T, None, None]:
+        """The loop also ends in the `try`, so that an interrupt at that point leads to a second attempt."""
+        _check_count(max_records)
+        self._begin_loop()
+        try:
+            while records := self._next(max_records):
+                yield present(records)
+            self._end_loop()
+        except BaseException:
+            self._end_loop()
+            raise
+
+    def _run_loop(self, loop: Callable[[], None]) -> None:
+        """As :meth:`_iterate`, for a loop that calls the application. Closing from there lets the current call finish."""
+        self._begin_loop()
+        try:
+            self._inside(loop)
+            self._end_loop()
+        except BaseException:
+            self._end_loop()
+            raise
+
+    def _begin_loop(self) -> None:
         if self._has_looped:
             raise ValueError("a subscription is read only once; subscribe again")
         self._owner = threading.current_thread()
         self._has_looped = self._is_looping = True
-        try:
-            yield
-        finally:
-            try:
-                self.close()
-            finally:
-                self._is_looping = False
 
-    @contextlib.contextmanager
-    def _inside(self) -> Iterator[None]:
-        was_inside, self._is_inside = self._is_inside, True
+    def _end_loop(self) -> None:
         try:
-            yield
+            self.close()
         finally:
+            self._is_looping = False
+
+    def _process(self, handling: Handling, max_records: int | None) -> None:
+        """:param max_records: None for a handler of single records."""
+
+        def loop() -> None:
+            while records := self._next(max_records or 1):
+                with self.trace(records[0]) if max_records is None else contextlib.nullcontext():
+                    handling.call(records[0] if max_records is None else list(records))
+
+        with contextlib.closing(handling):
+            self._run_loop(loop)
+
+    def _inside(self, call: Callable[[], _T]) -> _T:
+        """A `finally` would leave the mark behind if its own first step were interrupted."""
+        was_inside = self._is_inside
+        try:
+            self._is_inside = True
+            result = call()
             self._is_inside = was_inside
+            return result
+        except BaseException:
+            self._is_inside = was_inside
+            raise
+
+    def _whole(self, call: Callable[[], None]) -> None:
+        """For a call after whose interrupt the application may continue to read."""
+        self._inside(lambda: shielded(call))
 
     def _next(self, count: int, deadline: float = math.inf) -> list[Record]:
-        """Waits for records. Empty after the deadline, and once the subscription is stopped."""
-        # This runs for each record, for which a context manager would cost too much.
-        was_inside, self._is_inside = self._is_inside, True
-        try:
+        """Confirms the current records, and waits for others. Empty after the deadline, and once the subscription is stopped.
+
+        The caller closes the subscription after any exception.
+        """
+        if count == 1 and self._inside(self._next_buffered):
+            return self._current
+        return self._inside(lambda: self._await_records(count, deadline))
+
+    def _next_buffered(self) -> bool:
+        """As :meth:`_next`, for a single record that needs no wait and no request. Most records take this cheap way."""
+        now, stream, reading = time.monotonic(), self._stream, self._reading
+        if stream is None or self._is_stopped or self._idle_since is not None or now >= self._pace.progress_due:
+            return False
+        self._mark_handled()
+        if not stream.is_quiet() or reading.handled.failure or reading.handled.is_full or not (record := reading.take_next()):
+            return False
+        self._hand_out([record], now)
+        return True
+
+    def _await_records(self, count: int, deadline: float) -> list[Record]:
+        self._mark_handled()
+        self._sends.is_open = False
+        now = time.monotonic()
+        if self._idle_since is None:
+            self._idle_since = now
+            self._pace.on_handled(self._taken_count, now - self._taken_at if self._taken_count else 0.0)
+        wait = 0.0
+        while not self._is_stopped:
+            self._receive(wait)
             now = time.monotonic()
-            if self._idle_since is None:
-                self._idle_since = now
-                self._pace.on_handled(self._taken_count, now - self._taken_at if self._taken_count else 0.0)
-            wait = 0.0
-            while not self._is_stopped:
-                self._receive(wait)
-                now = time.monotonic()
-                if self._stream is not None and not self._is_stopped:
-                    self._show_progress(now)
-                    if records := self._reading.take(min(count, self._pace.records_max), now):
-                        self._taken_count, self._taken_at, self._idle_since = len(records), now, None
-                        return records
-                if self._reading.is_at_end or now - self._idle_since >= self._idle_timeout:
-                    self.stop()
-                if now >= deadline:
-                    break
-                # Without a group, a seek or a pause would wait for the partitions.
-                if self._start.group or self._reading.assigned:
-                    self._while_waiting()
-                wait = min(TICK, deadline - now)
-            return []
-        finally:
-            self._is_inside = was_inside
+            if self._stream is not None and not self._is_stopped:
+                self._show_progress(now)
+                self._reading.handled.collect()
+                self._raise_send_failure()
+                if self._reading.handled.is_full:
+                    self._idle_since = now
+                elif records := self._reading.take(min(count, self._pace.records_max), now):
+                    self._hand_out(records, now)
+                    return records
+            if self._reading.is_at_end or now - self._idle_since >= self._idle_timeout:
+                self.stop()
+            if now >= deadline:
+                break
+            # Without a group, a seek or a pause would wait for the partitions.
+            if self._start.group or self._reading.assigned:
+                self._while_waiting()
+            wait = min(TICK, deadline - now)
+        return []
+
+    def _hand_out(self, records: list[Record], now: float) -> None:
+        self._current, self._taken_count, self._taken_at, self._idle_since = records, len(records), now, None
+        if self._has_group:
+            self._sends.join()
+            self._sends.is_open = True
+
+    def _mark_handled(self) -> None:
+        self._hold_for_sends()
+        for record in self._current:
+            self._reading.advance((record.topic, record.partition), record.offset + 1)
+        self._current = []
+
+    def _hold_for_sends(self) -> None:
+        if sends := self._sends.sends:
+            self._sends.sends = None
+            self._reading.handled.hold(sends)
+
+    def _raise_send_failure(self) -> None:
+        if failure := self._reading.handled.failure:
+            self._has_raised_send_failure = True
+            raise failure
+
+    def _commit(self, stream: SubscribeStream) -> None:
+        self._mark_handled()
+        self._reading.await_sends()
+        try:
+            stream.await_commits(self._reading)
+        except LograftError as error:
+            self._commit_error = error
+            raise
+        self._raise_send_failure()
 
     def _show_progress(self, now: float) -> None:
         if self._pace.is_progress_due(now) and self._start.group and self._stream is not None:
@@ -333,8 +443,8 @@ class Subscription:
             self._recover(error, self._retries.allows(error) or (is_of_commit and error.code in FENCED))
 
     def _connect(self) -> SubscribeStream:
-        stream = self._stream = SubscribeStream(self._connection.open(), self._on_failure)
-        has_group, previous = bool(self._start.group), self._reading
+        stream = shielded(self._open_stream)
+        has_group, previous = self._has_group, self._reading
         if not has_group:
             self._update_start_positions(stream.link)
         if not self._expects_old_broker and self._pace.extend():
@@ -349,6 +459,10 @@ class Subscription:
         if not has_group:
             self._reading.continue_from(previous)
         return stream
+
+    def _open_stream(self) -> SubscribeStream:
+        self._stream = SubscribeStream(self._connection.open(), self._on_failure)
+        return self._stream
 
     def _update_start_positions(self, link: Link) -> None:
         """Continues after the handled records, and at the start of added partitions, as an unbroken stream would."""
@@ -380,19 +494,17 @@ class Subscription:
         if self._idle_since is None:
             LOG.warning("the subscription's stream ended while records were being handled: %s", error)
 
-    def _mark_handled(self) -> None:
-        for record in self._current:
-            self._reading.advance((record.topic, record.partition), record.offset + 1)
-        self._current = []
-
     def _seek(self, partitions: Iterable[Partition] | None, target: log.SubscribeRequest.SeekTarget) -> None:
         if self._start.transactional:
             raise ValueError("transform cannot seek, because it would write the results of a record twice or never")
         chosen = self._choose("seek", partitions)
+        self._whole(lambda: self._move(chosen, target))
+
+    def _move(self, chosen: set[Partition], target: log.SubscribeRequest.SeekTarget) -> None:
         self._current = [at for at in self._current if (at.topic, at.partition) not in chosen or at.offset < target.offset]
         self._reading.seek(dict.fromkeys(chosen, target))
         # The next read reports a failed stream. It then repeats the seek, or tells a group member that it lost the partition.
-        with self._inside(), contextlib.suppress(LograftError):
+        with contextlib.suppress(LograftError):
             if self._stream is not None:
                 self._stream.await_seeks(self._reading)
 
@@ -412,16 +524,30 @@ class Subscription:
     def _await_assignment(self) -> None:
         self._owner = self._owner or threading.current_thread()
         deadline = time.monotonic() + _ASSIGNMENT_TIMEOUT
-        with self._inside():
-            while not self._reading.assigned and not self._is_stopped:
-                if time.monotonic() > deadline:
-                    raise LograftError("REQUEST_TIMED_OUT", f"no partitions were assigned within {_ASSIGNMENT_TIMEOUT:g} s")
-                self._receive(TICK)
+        while not self._reading.assigned and not self._is_stopped:
+            if time.monotonic() > deadline:
+                raise LograftError("REQUEST_TIMED_OUT", f"no partitions were assigned within {_ASSIGNMENT_TIMEOUT:g} s")
+            try:
+                self._inside(lambda: self._receive(TICK))
+            except BaseException:
+                self.close()
+                raise
+
+    def _transform_all(self, transactional_id: str, function: Transformation, max_records: int) -> None:
+        count = 1
+        while records := self._next(count):
+            self._current = []  # Only transactions commit them.
+            template = log.TransactRequest(
+                transactional_id=transactional_id, group=self._start.group, membership=self._reading.membership
+            )
+            with TransactionSends(self._connection) as sends:
+                seconds = self._transform(records, function, TransactionPacker(template), sends)
+            count = min(records_per_transaction(count, len(records), seconds), max_records)
 
     def _transform(
         self,
         records: list[Record],
-        function: Callable[[Record], Iterable[Message]],
+        function: Transformation,
         packer: TransactionPacker,
         sends: TransactionSends,
     ) -> float:
@@ -444,6 +570,9 @@ class Subscription:
     def _transact(self, request: log.TransactRequest, sends: TransactionSends) -> bool:
         """Returns False if the transaction failed. The next stream then begins after the last one that was committed."""
         assert self._stream is not None
+        self._hold_for_sends()
+        self._reading.await_sends()
+        self._raise_send_failure()
         try:
             self._show_progress(time.monotonic())
             # The commit of a start position must not overtake the transaction.
@@ -472,9 +601,11 @@ class Subscription:
 
     def _leave(self, stream: SubscribeStream, timeout: float) -> None:
         try:
+            if not self._reading.await_sends(timeout):
+                LOG.warning("records are delivered again, because what their handlers have published is not written yet")
             self._reading.commit()
             if self._start.group:
-                stream.leave(self._reading, timeout)
+                stream.leave(self._reading, min(timeout, _CLOSE_TIMEOUT))
         except LograftError as error:
             LOG.warning("the last offsets may not be committed: %s", error)
         finally:
@@ -485,6 +616,15 @@ class Subscription:
         if self._stream is not None:
             self._stream.close()
         self._stream = None
+
+
+def id_and_function(transactional_id: Any, function: Any) -> tuple[str | None, Any]:
+    """The id may be left out before the function."""
+    if function is None:
+        transactional_id, function = None, transactional_id
+    if not callable(function):
+        raise TypeError("transform needs a function that returns the messages for a record")
+    return transactional_id, function
 
 
 def _check_count(max_records: int) -> None:

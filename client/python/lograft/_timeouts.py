@@ -28,13 +28,13 @@ class Pace:
         """How long the last batch took, if it was a single record."""
         self.interval = max_poll_interval or math.inf
         self.records_max = 1 << 31
-        self._progress_due = 0.0
+        self.progress_due = 0.0
 
     def is_progress_due(self, now: float) -> bool:
         """Returns True once in each period. The caller then shows progress."""
-        if now < self._progress_due:
+        if now < self.progress_due:
             return False
-        self._progress_due = now + self._progress_period
+        self.progress_due = now + self._progress_period
         return True
 
     def extend(self) -> bool:

@@ -2,7 +2,6 @@
 
 import contextlib
 import dataclasses
-import functools
 import logging
 import sys
 from collections import deque
@@ -13,6 +12,7 @@ from typing import TYPE_CHECKING
 from ._connection import LOG, Connection
 from ._errors import LograftError
 from ._publisher import Publisher
+from ._queued import Queued
 from ._records import Message, Published, Record, as_bytes, encode
 
 if TYPE_CHECKING:
@@ -53,13 +53,13 @@ def publish_traced(publisher: Publisher, message: Message, sequence: int | None 
     except BaseException as error:
         send.failed(error)
         raise
-    future.add_done_callback(functools.partial(_end, send))
+    future.add_done_callback(lambda _: _end(send, future))
     return future
 
 
-def _end(send: "Send", done: "Future[Published]") -> None:
-    if error := done.exception():
-        send.failed(error)
+def _end(send: "Send", done: Queued) -> None:
+    if isinstance(done.outcome, LograftError):  # A call of `exception` would count as the handler's own.
+        send.failed(done.outcome)
     else:
         send.written(done.result())
 

@@ -1,17 +1,19 @@
 """The call Transact, and when it is repeated."""
 
-import contextlib
 import time
 from collections.abc import Iterable
 
 from ._admin import committed_offset
 from ._connection import PROBE_TIMEOUT, Connection, Link, Retries
 from ._errors import LograftError
+from ._idle_links import IdleLinks, close_each
 from ._records import Message, Published, to_wire
+from ._shield import is_aborted, shielded
 from ._tracing import TransactionSends
 from .v1 import log_service_pb2 as log
 
 _TIMEOUT = 90.0
+_CHECK_TIMEOUT = 2.0
 _OPEN_OUTCOMES = ("OUTCOME_UNKNOWN", "UNAVAILABLE", "REQUEST_TIMED_OUT")
 
 
@@ -35,41 +37,67 @@ class Transactions:
     def __init__(self, connection: Connection, timeout: float) -> None:
         self._connection = connection
         self._timeout = timeout
+        self._idle = IdleLinks(connection)
         self._numbers: dict[str, int] = {}
         """The last number of each group. A call that has failed may still commit it, so it is never used again."""
 
     def write(self, transactional_id: str, messages: Iterable[Message], group: str | None) -> list[Published]:
+        self._connection.check_process()
         with TransactionSends(self._connection) as sends:
-            places = self._write(transactional_id, sends.start(messages), group)
+            request = log.TransactRequest(transactional_id=transactional_id)
+            add_messages(request, sends.start(messages))
+            links: list[Link] = []
+            places = shielded(lambda: self._write(request, group, links), lambda: close_each(links[:]))
             sends.written(len(places), places)
             return places
 
-    def _write(self, transactional_id: str, messages: Iterable[Message], group: str | None) -> list[Published]:
-        request = log.TransactRequest(transactional_id=transactional_id)
-        add_messages(request, messages)
+    def close(self) -> None:
+        self._idle.close()
+
+    def _write(self, request: log.TransactRequest, group: str | None, in_use: list[Link]) -> list[Published]:
+        """:param in_use: gets the link of the current attempt, which an interrupted caller closes."""
         retries, deadline = Retries(), time.monotonic() + self._timeout
         may_be_written = False
         while True:
-            with contextlib.closing(self._connection.open()) as link:
-                is_sent = False
-                try:
-                    link.probe(min(PROBE_TIMEOUT, _seconds_until(deadline)))
-                    if group and request.records and not may_be_written:
-                        self._number(link, request, group)
-                    is_sent = True
-                    response = transact(link, request, _seconds_until(deadline))
-                    if response.duplicate and not may_be_written:
-                        raise LograftError("TRANSACTION_ABORTED", f"another transaction was counted in group '{group}'")
-                    return _places(request, response)
-                except LograftError as error:
-                    failure = error
-                if failure.retriable:
-                    self._connection.avoid(link)
+            is_sent = False
+            try:
+                link = self._working_link(in_use, min(PROBE_TIMEOUT, _seconds_until(deadline)))
+                if group and request.records and not may_be_written:
+                    self._number(link, request, group)
+                is_sent = True
+                response = transact(link, request, _seconds_until(deadline))
+                if response.duplicate and not may_be_written:
+                    raise LograftError("TRANSACTION_ABORTED", f"another transaction was counted in group '{group}'")
+                in_use.clear()
+                if is_aborted():  # The caller may be about to close the link.
+                    in_use.append(link)
+                else:
+                    self._idle.keep(link)
+                return _places(request, response)
+            except LograftError as error:
+                failure = error
+                if failure.retriable and in_use and not is_aborted():
+                    self._connection.avoid(in_use[0])
+            finally:
+                close_each(in_use)
             may_be_written = may_be_written or (is_sent and failure.code in _OPEN_OUTCOMES)
             may_pass = failure.retriable or failure.code == "TRANSACTION_ABORTED"
-            if not may_pass or (may_be_written and not group) or time.monotonic() >= deadline:
+            if not may_pass or (may_be_written and not group) or time.monotonic() >= deadline or is_aborted():
                 raise LograftError("OUTCOME_UNKNOWN", failure.message) if may_be_written else failure
             time.sleep(retries.pause("the transaction", failure))
+
+    def _working_link(self, in_use: list[Link], timeout: float) -> Link:
+        """Checks the link first. Otherwise a broker that is long gone would leave the outcome unknown."""
+        if idle := self._idle.take():
+            in_use.append(idle)
+            if not is_aborted() and idle.is_serving(_CHECK_TIMEOUT):
+                return idle
+            in_use.pop().close()
+        in_use.append(link := self._connection.open())
+        if is_aborted():
+            raise LograftError("UNAVAILABLE", "the call was interrupted")
+        link.probe(timeout)
+        return link
 
     def _number(self, link: Link, request: log.TransactRequest, group: str) -> None:
         topic = request.records[0].topic

@@ -2,7 +2,6 @@
 
 import contextlib
 import functools
-import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -11,6 +10,7 @@ from ._connection import LOG, Connection, Retries
 from ._errors import LograftError, of_failure
 from ._handling import CALLED_BY, Delivery, Handling, UnusableHandler
 from ._records import from_wire
+from ._shield import shielded
 from ._stream import QueuedStream
 from ._thread_pool import ThreadPool
 from ._tracing import processing
@@ -29,9 +29,7 @@ class Worker:
         self._retries = Retries()
         self._is_stopped = False
         self._fault: BaseException | None = None
-        self._owner: threading.Thread | None = None
-        """The thread that is in :meth:`process`."""
-        self._handling_threads: set[threading.Thread] = set()
+        self._is_working = False
         self._running: set[Future[None]] = set()
         """The jobs of all streams, also of broken ones."""
 
@@ -39,20 +37,16 @@ class Worker:
         """Runs the handler for each record, on this many threads, until :meth:`stop` is called.
 
         A return acknowledges the record, and an exception retries it. See also :class:`Retry` and :class:`Reject`.
-        A coroutine or future that the handler returns is awaited first. A generator is refused with TypeError.
+        A coroutine or future that the handler returns is awaited first, and so are the records that it has published.
+        A generator is refused with TypeError. An interrupt acts as :meth:`stop`, and is raised at the end.
 
         :param renew: if False, the record of a handler that runs longer than the queue's lease is delivered again.
         """
         if concurrency < 1:
             raise ValueError(f"concurrency {concurrency} is below 1")
         self._start.renew_manually = not renew
-        self._owner = threading.current_thread()
-        try:
-            with contextlib.closing(Handling(handler)) as handling:
-                with contextlib.closing(ThreadPool(concurrency, "lograft-worker")) as pool:
-                    self._work(handling, pool, concurrency)
-        finally:
-            self._owner = None
+        handling = Handling(handler)
+        shielded(lambda: self._work(handling, concurrency), self.stop)
         if self._fault is not None:
             raise self._fault
 
@@ -62,29 +56,33 @@ class Worker:
 
     def _is_caller(self) -> bool:
         """True in a handler of this worker, which cannot wait for its own end."""
-        return CALLED_BY.get() is self and self._owner is not None
+        return CALLED_BY.get() is self and self._is_working
 
     def _is_busy(self) -> bool:
-        """A signal handler that has interrupted :meth:`process` can wait only for the handlers."""
-        return bool(self._handling_threads) or self._owner not in (None, threading.current_thread())
+        return self._is_working
 
-    def _work(self, handling: Handling, pool: ThreadPool, concurrency: int) -> None:
-        while not self._is_stopped:
+    def _work(self, handling: Handling, concurrency: int) -> None:
+        self._is_working = True
+        try:
+            with contextlib.closing(handling), contextlib.closing(ThreadPool(concurrency, "lograft-worker")) as pool:
+                while not self._is_stopped:
+                    self._use_one_stream(handling, pool, concurrency)
+        finally:
+            self._is_working = False
+
+    def _use_one_stream(self, handling: Handling, pool: ThreadPool, concurrency: int) -> None:
+        stream = None
+        try:
             stream = QueuedStream(self._connection.open(), "LogService/Work", log.WorkResponse, lambda _: log.WorkRequest())
-            try:
-                self._serve(stream, handling, pool, concurrency)
-            except LograftError as error:
-                if not self._retries.allows(error):
-                    raise
-                self._connection.avoid(stream.link)
-                time.sleep(self._retries.pause("working", error))
-            except (KeyboardInterrupt, SystemExit):
-                self.stop()
-                pool.close()
-                with contextlib.suppress(LograftError):
-                    self._leave(stream)
+            self._serve(stream, handling, pool, concurrency)
+        except LograftError as error:
+            if not self._retries.allows(error):
                 raise
-            finally:
+            if stream:
+                self._connection.avoid(stream.link)
+            time.sleep(self._retries.pause("working", error))
+        finally:
+            if stream:
                 stream.close()
 
     def _serve(self, stream: QueuedStream[log.WorkResponse], handling: Handling, pool: ThreadPool, concurrency: int) -> None:
@@ -111,9 +109,8 @@ class Worker:
         self._leave(stream)
 
     def _run(self, stream: QueuedStream[log.WorkResponse], handling: Handling, delivery: log.WorkDelivery) -> None:
-        """Runs on a thread of the pool. It takes no lock that a signal handler could have interrupted."""
+        """Runs on a thread of the pool."""
         CALLED_BY.set(self)
-        self._handling_threads.add(threading.current_thread())
         settle = _untried(delivery)
         try:
             if not self._is_stopped:
@@ -130,7 +127,6 @@ class Worker:
         finally:
             settle.id = delivery.id
             stream.send(log.WorkRequest(settle=[settle], credit=0 if self._is_stopped else 1))
-            self._handling_threads.discard(threading.current_thread())
 
     def _leave(self, stream: QueuedStream[log.WorkResponse]) -> None:
         stream.finish()

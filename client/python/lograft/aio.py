@@ -15,6 +15,7 @@ import contextvars
 import functools
 import inspect
 import math
+import operator
 import queue
 import threading
 import time
@@ -22,10 +23,10 @@ import weakref
 from collections import deque
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Iterable
 from concurrent.futures import Future
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, ParamSpec, TypeVar, overload
 
 from . import _admin, _cluster, _named_producer, _process, _subscription, _worker
-from ._handling import CALLED_BY, Delivery, check_handler
+from ._handling import CALLED_BY, Delivery, UnusableHandler, check_handler
 from ._publisher import Publisher
 from ._reading import Callback
 from ._records import Message, Partition, Published, Record
@@ -36,7 +37,11 @@ __all__ = ["Admin", "Cluster", "NamedProducer", "Subscription", "Worker", "conne
 _P = ParamSpec("_P")
 _T = TypeVar("_T")
 
+_Transformation = Callable[[Record], Iterable[Message] | Awaitable[Iterable[Message]]]
+
 _CALLS_MAX = 32
+# A loop over buffered records lets the other tasks run after this time.
+_TURN_SECONDS = 0.005
 
 
 async def _in_background(work: Callable[[], _T]) -> _T:
@@ -125,7 +130,7 @@ def _sending(
         publisher = self._blocking._publisher
         async with self._turn:
             while not publisher.has_room():
-                await asyncio.wrap_future(publisher.when(publisher.has_room))
+                await asyncio.wrap_future(publisher.room())
             return _Acknowledgement(publish(self._blocking, *arguments, **options))
 
     return send
@@ -321,7 +326,9 @@ class Subscription:
         """It is gone as soon as the loop is left, although its clean-up runs later."""
         self._closing: Future[None] | None = None
         self._is_end_polled = False
-        self._is_transforming = False
+        self._is_transforming = self._is_handling = False
+        self._open_calls: set[Future[Any]] = set()
+        """The event loop may use the blocking subscription only while its thread has no call."""
 
     async def __aenter__(self) -> "Subscription":
         return self
@@ -330,41 +337,75 @@ class Subscription:
         await self.close()
 
     def __aiter__(self) -> AsyncGenerator[Record, None]:
-        return self._iterate(1, lambda records: records[0])
+        return self._iterate(1, operator.itemgetter(0))
 
     def batches(self, max_records: int = 500) -> AsyncGenerator[list[Record], None]:
-        """Iterates over lists of records. Each step changes threads, so this is much cheaper than single records."""
-        return self._iterate(max_records, lambda records: records)
+        """As :meth:`lograft.Subscription.batches`."""
+        return self._iterate(max_records, list)
 
-    async def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
+    async def process(self, handler: Callable[[Record], object]) -> None:
+        """As :meth:`lograft.Subscription.process`. The handler may be async."""
+
+        async def traced(record: Record) -> None:
+            with self.trace(record):
+                await _handled(handler(record))
+
+        check_handler(handler)
+        await self._process(aiter(self), traced)
+
+    async def process_batches(self, handler: Callable[[list[Record]], object], *, max_records: int = 500) -> None:
+        """As :meth:`lograft.Subscription.process_batches`. The handler may be async."""
+        check_handler(handler)
+        await self._process(self.batches(max_records), lambda records: _handled(handler(records)))
+
+    async def _process(self, items: AsyncGenerator[_T, None], handle: Callable[[_T], Awaitable[None]]) -> None:
+        async with contextlib.aclosing(items):
+            async for item in items:
+                called_by = CALLED_BY.set(self)
+                try:
+                    self._is_handling = True
+                    await handle(item)
+                finally:
+                    self._is_handling = False
+                    CALLED_BY.reset(called_by)
+
+    def poll(self, timeout: float = 1.0, max_records: int = 500) -> Coroutine[Any, Any, list[Record]]:
         """As :meth:`lograft.Subscription.poll`. If it is cancelled, the next poll returns its records."""
+        # The caller joins here, because asyncio.wait_for may run the coroutine in another task.
+        self._blocking._sends.join()
+        return self._poll(timeout, max_records)
+
+    async def _poll(self, timeout: float, max_records: int) -> list[Record]:
         if self._closing is not None:
             if self._is_end_polled:
                 raise ValueError(_subscription.POLLED_AFTER_END)
             self._is_end_polled = True
             return []
         self._task = asyncio.current_task()
-        polled: list[Record] = []
+        self._blocking._sends.join()
+        polled: list[list[Record]] = []
         try:
-            await self._call(lambda: polled.extend(self._blocking.poll(timeout, max_records)))
-        except asyncio.CancelledError:
+            await self._call(lambda: polled.append(self._blocking.poll(timeout, max_records)))
+            return polled[0]
+        except BaseException:
             if self._closing is None:
-                self._thread.submit(lambda: self._blocking._put_back() if polled else None)
+                self._submit(lambda: self._blocking._put_back() if polled else None)
             raise
-        return polled
 
-    async def transform(
-        self,
-        transactional_id: str,
-        function: Callable[[Record], Iterable[Message] | Awaitable[Iterable[Message]]],
-        *,
-        max_records: int = 500,
-    ) -> None:
+    @overload
+    async def transform(self, function: _Transformation, /, *, max_records: int = 500) -> None: ...
+
+    @overload
+    async def transform(self, transactional_id: str, function: _Transformation, *, max_records: int = 500) -> None: ...
+
+    async def transform(self, transactional_id: Any = None, function: Any = None, *, max_records: int = 500) -> None:
         """As :meth:`lograft.Subscription.transform`. The function may be async."""
+        chosen_id: Any
+        chosen_id, function = _subscription.id_and_function(transactional_id, function)
         on_loop = functools.partial(self._call_back, function)
         self._is_transforming = True
         try:
-            await self._call(lambda: self._blocking.transform(transactional_id, on_loop, max_records=max_records))
+            await self._call(lambda: self._blocking.transform(chosen_id, on_loop, max_records=max_records))
         finally:
             self._is_transforming = False
             await self.close()
@@ -410,23 +451,31 @@ class Subscription:
         if self._is_transforming or self._is_called_back():
             return None  # The caller may be its function or a callback, and the subscription closes when it has stopped.
         if self._closing is None:
-            self._closing = self._thread.submit(lambda: self._blocking.close(timeout))
+            self._closing = self._submit(lambda: self._blocking.close(timeout))
             self._thread.finish()
         return self._closing
 
     def _iterate(self, max_records: int, present: Callable[[list[Record]], _T]) -> AsyncGenerator[_T, None]:
         async def iterate() -> AsyncGenerator[_T, None]:
-            batches = self._blocking.batches(max_records)
+            blocking, turn_ends = self._blocking, 0.0
+            batches = blocking.batches(max_records)
             none: list[Record] = []
             try:
                 while self._closing is None:
                     self._task = asyncio.current_task()
+                    # A change of threads costs ten times as much as the rest of reading a record.
+                    if max_records == 1 and time.monotonic() < turn_ends and not self._open_calls and blocking._next_buffered():
+                        yield present(blocking._current)
+                        continue
+                    blocking._sends.join()
                     if not (records := await self._call(lambda: next(batches, none))):
                         break
+                    turn_ends = time.monotonic() + _TURN_SECONDS
                     yield present(records)
             finally:
                 await self.close()
 
+        self._blocking._sends.join()  # asyncio.wait_for may run each step in another task.
         iterator = iterate()
         self._iterator = weakref.ref(iterator)
         return iterator
@@ -435,7 +484,7 @@ class Subscription:
         return self._closing is None and self._task is not None and bool(self._iterator and self._iterator())
 
     def _is_called_back(self) -> bool:
-        return self._nested_calls is not None and CALLED_BY.get() is self
+        return (self._nested_calls is not None or self._is_handling) and CALLED_BY.get() is self
 
     def _is_busy(self, caller: object) -> bool:
         """True while another task reads."""
@@ -451,7 +500,13 @@ class Subscription:
             return asyncio.wrap_future(future)
         if self._closing is not None:
             raise ValueError("the subscription is closed")
-        return asyncio.wrap_future(self._thread.submit(step))
+        return asyncio.wrap_future(self._submit(step))
+
+    def _submit(self, step: Callable[[], _T]) -> Future[_T]:
+        future = self._thread.submit(step)
+        self._open_calls.add(future)
+        future.add_done_callback(self._open_calls.discard)
+        return future
 
     def _call_soon(self, step: Callable[[], _T]) -> "asyncio.Future[_T]":
         """As :meth:`_call`, but the step does not queue behind another task's wait for records."""
@@ -524,7 +579,13 @@ def _on_this_loop(function: Callable[[_T], object]) -> "Callable[[_T], Future[An
     return lambda argument: asyncio.run_coroutine_threadsafe(run(argument), loop)
 
 
+async def _handled(result: object) -> None:
+    result = await _finished(result)
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise UnusableHandler()
+
+
 async def _finished(result: object) -> object:
-    while inspect.isawaitable(result):
-        result = await result
+    while inspect.isawaitable(result) or isinstance(result, Future):
+        result = await (asyncio.wrap_future(result) if isinstance(result, Future) else result)
     return result

@@ -1,12 +1,20 @@
 """Brokers that follow a script, in place of gRPC."""
 
 import logging
-import threading
 
 from lograft._errors import LograftError
+from lograft._promise import Promise
+from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import metadata_pb2
 
 logging.getLogger("lograft").addHandler(logging.NullHandler())
+
+_REQUESTS = {
+    "LogService/Publish": log.PublishRequest,
+    "LogService/PublishBatch": log.PublishBatchRequest,
+    "LogService/Subscribe": log.SubscribeRequest,
+    "LogService/Work": log.WorkRequest,
+}
 
 
 class ScriptedLink:
@@ -23,7 +31,7 @@ class ScriptedLink:
     def stream(self, method, requests, response):
         def noted():
             for request in requests:
-                self.requests.append(type(request).FromString(request.SerializeToString()))
+                self.requests.append(_REQUESTS[method].FromString(request.SerializeToString()))
                 yield self.requests[-1]
 
         return self._script(noted())
@@ -45,7 +53,7 @@ class ScriptedConnection:
     tracing = True
 
     def __init__(self, *scripts):
-        self.closed = threading.Event()
+        self.closed = Promise()
         self.links = [ScriptedLink(script) for script in scripts]
         self.avoided = []
         self._unopened = iter(self.links)

@@ -47,7 +47,7 @@ class EndingTest(unittest.IsolatedAsyncioTestCase):
         cluster = self.connect(silent)
         await cluster.send("orders", "x")
 
-        with self.assertRaisesRegex(LograftError, "1 records are still retried"):
+        with self.assertRaisesRegex(LograftError, "records are still retried"):
             await cluster.flush(0)
         self.assertRaisesRegex(LograftError, "still retried", cluster._blocking.flush, 0)
         self.assertRaisesRegex(LograftError, "before the cluster was closed", cluster._blocking.close, 0)
@@ -133,7 +133,7 @@ async def work_async():
 
 
 async def read_async():
-    async for record in aio.Subscription(mock.Mock(batches=lambda _: iter([["handled"]]))):
+    async for record in aio.Subscription(mock.Mock(batches=lambda _: iter([["handled"]]), _next_buffered=lambda: False)):
         print(record)
 
 

@@ -2,9 +2,9 @@ import unittest
 
 from fakes import described
 
-from lograft import LograftError, Published
+from lograft import Published
 from lograft._named_outbox import NamedOutbox
-from lograft._outbox import Queued
+from lograft._queued import Queued
 from lograft._records import encode
 from lograft.v1 import log_service_pb2 as log
 
@@ -15,11 +15,13 @@ def failed(code):
 
 class NamedOutboxTest(unittest.TestCase):
     def setUp(self):
-        self.outbox = NamedOutbox("relay", 120.0, lambda: None)
+        self.outbox = NamedOutbox("relay", 120.0)
         self.outbox.on_described(described("orders", 1), 0.0)
 
     def add(self, *sequences, topic="orders", at=0.0):
-        return [self.outbox.add(Queued(topic, None, None, encode("x"), self, at, each)) for each in sequences]
+        records = [Queued(topic, None, None, encode("x"), self, each) for each in sequences]
+        self.outbox.add(records, at)
+        return records
 
     def requests(self):
         return [(each.first_sequence, [at.partition for at in each.records]) for each in iter(self.outbox.next_request, None)]
@@ -29,19 +31,17 @@ class NamedOutboxTest(unittest.TestCase):
         return self.outbox.on_response(log.PublishBatchResponse(correlation_id=1, results=numbered), True)
 
     def outcomes(self, futures):
-        for complete in self.outbox.completions:
-            complete()
         return [each.exception(0).code if each.exception(0) else each.result() for each in futures]
 
     def test_a_gap_begins_a_new_request_and_a_sequence_must_increase(self):
         self.add(1, 2, 7)
 
         self.assertEqual(self.requests(), [(1, [0, 0]), (7, [0])])
-        self.assertRaisesRegex(ValueError, "must increase", self.add, 7)
+        self.assertEqual(self.outcomes(self.add(7)), ["OUT_OF_ORDER_SEQUENCE"])
 
     def test_records_without_a_key_go_where_the_java_sdk_puts_them(self):
         for name, expected in ("relay", [78, 78, 79, 53, 68]), ("zähler", [10, 10, 11, 82, 0]):
-            self.outbox = NamedOutbox(name, 120.0, lambda: None)
+            self.outbox = NamedOutbox(name, 120.0)
             self.outbox.on_described(described("orders", *[1] * 97), 0.0)
             self.add(1, 999, 1000, 123_456_789, 2**46 - 1)
 
@@ -80,4 +80,4 @@ class NamedOutboxTest(unittest.TestCase):
 
         self.assertEqual(self.outcomes(futures), ["OUTCOME_UNKNOWN", "REQUEST_TIMED_OUT"])
         self.assertEqual(self.requests(), [])
-        self.assertRaisesRegex(LograftError, "new named producer", self.add, 3)
+        self.assertRegex(str(self.add(3)[0].exception(0)), "new named producer")

@@ -4,21 +4,23 @@ import unittest
 
 from fakes import described
 
-from lograft._outbox import Outbox, Queued
+from lograft._outbox import Outbox
 from lograft._partitioner import murmur2
+from lograft._queued import Queued
 from lograft._records import encode
 from lograft.v1 import log_service_pb2 as log
 
 
 class OutboxTest(unittest.TestCase):
     def setUp(self):
-        self.outbox, self.count = Outbox(600.0, lambda: None), 0
+        self.outbox, self.count = Outbox(600.0), 0
         self.outbox.on_described(described("orders", 1, 1), 0.0)
 
     def add(self, partition=None, key=None, at=0.0, topic="orders"):
         self.count += 1
-        record = encode(str(self.count), key)
-        return self.outbox.add(Queued(topic, partition, key, record, threading.current_thread(), at, self.count))
+        record = Queued(topic, partition, key, encode(str(self.count), key), threading.current_thread())
+        self.outbox.add([record], at)
+        return record
 
     def requests(self):
         return list(iter(self.outbox.window.next_request, None))
@@ -56,7 +58,7 @@ class OutboxTest(unittest.TestCase):
         self.assertEqual(self.requests(), [])
 
         self.outbox.on_tick(600.0, None)
-        self.assertEqual((stuck.exception(0).code, held[0].done(), self.outbox.has_room()), ("OUTCOME_UNKNOWN", False, True))
+        self.assertEqual((stuck.exception(0).code, held[0].done(), min(self.outbox.room()) > 0), ("OUTCOME_UNKNOWN", False, True))
         self.outbox.on_tick(605.0, None)
         self.assertRegex(str(held[-1].exception(0)), "^REQUEST_TIMED_OUT: .* orders-0 .* is not written")
         self.answer(late, [0])
@@ -69,7 +71,7 @@ class OutboxTest(unittest.TestCase):
             for _ in range(80):
                 self.add(0, key=bytes(1 << 20))
             self.outbox.on_tick(1.0, None)
-            has_room.append(self.outbox.has_room())
+            has_room.append(min(self.outbox.room()) > 0)
         self.assertEqual(has_room, [True, False])
 
     def test_an_unknown_partition_is_retried_while_the_description_has_it(self):

@@ -242,3 +242,22 @@ class AsyncPositionsTest(unittest.IsolatedAsyncioTestCase):
 
             self.assertEqual([each.offset for each in await orders.poll(WAIT)], [0, 1])
         self.assertFalse(any(each.HasField("commit") for each in connection.links[0].requests))
+
+    async def test_a_cancelled_poll_does_not_use_up_the_empty_one_at_the_end(self):
+        is_polling, is_cancelled = threading.Event(), threading.Event()
+
+        def late(requests):
+            is_polling.set()
+            is_cancelled.wait()
+            yield from serves(STARTED, ASSIGNED, AT_END)(requests)
+
+        async with aio.Cluster(Cluster(ScriptedConnection(late), 600.0)) as cluster:
+            orders = cluster.subscribe("orders", group="billing", until_end=True)
+            poll = asyncio.create_task(orders.poll(WAIT))
+            await asyncio.to_thread(is_polling.wait)
+            poll.cancel()
+            await asyncio.wait([poll])
+            self.assertFalse(orders.has_ended)
+            is_cancelled.set()
+
+            self.assertEqual(await orders.poll(WAIT), [])

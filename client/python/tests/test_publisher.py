@@ -1,6 +1,5 @@
 import concurrent.futures
 import itertools
-import math
 import threading
 import unittest
 from unittest import mock
@@ -9,7 +8,7 @@ from fakes import ScriptedConnection, death
 
 from lograft._errors import LograftError
 from lograft._publisher import Publisher
-from lograft._records import Message, as_bytes, encode, frame, to_wire
+from lograft._records import Message, as_bytes, encode, frame_head, to_wire
 from lograft.v1 import common_pb2 as common
 from lograft.v1 import log_service_pb2 as log
 
@@ -39,9 +38,13 @@ class PublisherTest(unittest.TestCase):
     def publish(self, connection, count, timeout=600.0, value="x"):
         self.publisher = Publisher(connection, timeout)
         self.addCleanup(self.publisher.close)
-        # The lock keeps the publisher's thread from sending before all records are queued.
-        with self.publisher._lock, mock.patch.object(self.publisher._outbox, "_batch_seconds", math.inf):
-            return [self.publisher.publish("orders", None, None, encode(value)) for _ in range(count)]
+        # This keeps the publisher's thread from sending before all records are queued.
+        is_held, is_queued = threading.Event(), threading.Event()
+        self.publisher._when(lambda _: is_held.set() or is_queued.wait())
+        is_held.wait()
+        futures = [self.publisher.publish("orders", None, None, encode(value)) for _ in range(count)]
+        is_queued.set()
+        return futures
 
     def expiring_after(self, *scripts):
         """The records run out of time when the last of these brokers has failed."""
@@ -184,5 +187,5 @@ class PublisherTest(unittest.TestCase):
             record = log.PublishOneRequest(topic="orders", partition=message.partition, record=to_wire(message))
             record.record.SetInParent()
             encoded = encode(value, as_bytes(key), message.headers, message.timestamp_ms, message.deliver_at_ms)
-            framed = frame("orders", message.partition, encoded)
+            framed = frame_head("orders", message.partition, len(encoded)) + encoded
             self.assertEqual(framed, log.PublishBatchRequest(records=[record]).SerializeToString())

@@ -29,7 +29,20 @@ class TransactionsTest(unittest.TestCase):
             self.addCleanup(patch.stop)
         connection = mock.Mock()
         connection.open().call = call
+        connection.closed.done.return_value = False
+        connection.open.reset_mock()
+        self.connection = connection
         return Transactions(connection, 600.0)
+
+    def test_a_link_is_used_again_while_its_broker_answers_and_its_credentials_are_current(self):
+        transactions, opened = self.scripted(*[WRITTEN] * 4), []
+        for is_serving, is_current in (True, True), (True, True), (False, True), (True, False):
+            self.connection.open.return_value.is_serving.return_value = is_serving
+            self.connection.is_current.return_value = is_current
+            transactions.write("id", MESSAGES, None)
+            opened.append(self.connection.open.call_count)
+
+        self.assertEqual(opened, [1, 1, 2, 3])
 
     def test_a_transaction_that_wrote_nothing_is_repeated(self):
         transactions = self.scripted("NOT_ENOUGH_REPLICAS", WRITTEN)

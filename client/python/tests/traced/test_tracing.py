@@ -6,8 +6,10 @@ import sys
 import unittest
 from unittest import mock
 
+from fake_broker import FakeBroker
 from fakes import ScriptedConnection
 from opentelemetry import baggage, propagate, trace
+from opentelemetry.propagators.textmap import default_getter
 from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
@@ -97,6 +99,24 @@ class TracingTest(unittest.TestCase):
 
         self.assertEqual(parents(named("send orders")), [SENDER])
         self.assertEqual(self.link.requests[0].first_sequence, 7)
+
+    def test_a_propagator_may_ask_for_a_header_with_capital_letters(self):
+        def extract(carrier, base, getter=default_getter):
+            asked.append(getter.get(carrier, "X-Amzn-Trace-Id"))
+            return base
+
+        asked = []
+        with mock.patch("opentelemetry.propagate.extract", extract):
+            self.cluster(answers()).publish("orders", "x", headers={"X-AMZN-Trace-Id": "Root=1"}).result()
+
+        self.assertEqual(asked, [["Root=1"]])
+
+    def test_a_span_does_not_hide_a_failed_send_from_the_subscription(self):
+        with self.assertRaisesRegex(LograftError, "RECORD_TOO_LARGE"), (broker := FakeBroker()).connect() as cluster:
+            cluster.subscribe("orders", group="billing", until_end=True).process(lambda _: cluster.publish("results", "refused"))
+
+        self.assertEqual(broker.committed, 0)
+        self.assertEqual(parents(named("send results"))[0], ids(named("process orders"))[0])
 
     def test_a_record_that_is_refused_at_once_or_by_the_broker_fails_its_span(self):
         cluster = self.cluster(answers({1: refusal("INVALID_REQUEST", "planted")}))
