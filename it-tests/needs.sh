@@ -16,7 +16,10 @@ prepare_machine() {
     install_debezium
   fi
   if wants_all_of kafka; then install_serializers; fi
-  if wants_all_of clients; then install_opentelemetry; fi
+  if wants_all_of clients; then
+    install_opentelemetry
+    install_postgresql
+  fi
   if wants_all_of console; then install_keycloak; fi
   if wants upgrade; then build_last_release; fi
 }
@@ -184,21 +187,26 @@ install_keycloak() {
   mvn -B -q -f it-tests/keycloak package < /dev/null
 }
 
-# Kafka Connect with Debezium, and Debian's PostgreSQL. The setting keeps its package from starting a server.
+# Kafka Connect with Debezium, and its database.
 install_debezium() {
   [[ -d target/debezium ]] || echo "Installing Debezium …"
   mvn -B -q -f it-tests/debezium package < /dev/null
+  install_postgresql
+}
+
+# Debian's PostgreSQL, and psycopg 3 for the manual's programs in Python. The setting keeps the package from starting a server.
+install_postgresql() {
   if ! has_postgresql && [[ $(id -u) == 0 ]] && type -P apt-get > /dev/null; then
     echo "Installing PostgreSQL …"
     mkdir -p /etc/postgresql-common/createcluster.d
     echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.d/lograft-tests.conf
     apt-get update -q > /dev/null
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends postgresql > /dev/null
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends postgresql python3-psycopg > /dev/null
     rm /etc/postgresql-common/createcluster.d/lograft-tests.conf
   fi
 }
 
-has_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null; }
+has_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null && examples/python-with psycopg > /dev/null; }
 
 # Confluent's serializers for Python, and protoc, for the tests of the schema registry. Debian's are too old.
 install_serializers() {
@@ -271,7 +279,7 @@ tags_to_leave_out() {
   type -P weed > /dev/null || leave_out seaweedfs 'the tests against SeaweedFS. They need its program weed, or micromamba.'
   has_azurite || leave_out azurite 'the tests against Azurite. They need Node 20 or later.'
   has_pyiceberg || leave_out pyiceberg 'the tests in which pyiceberg reads tables. They need micromamba.'
-  has_postgresql || leave_out postgresql "the test of Debezium's changes in a table. It needs Debian's package postgresql."
+  has_postgresql || leave_out postgresql "the tests with PostgreSQL. They need Debian's packages postgresql and python3-psycopg."
   has_serializers || leave_out serializers 'the tests of the schema registry with unchanged serializers. They need micromamba.'
   has_opentelemetry || leave_out opentelemetry "the tests of the Python package's traces. They need opentelemetry-sdk, or micromamba."
   echo "$tags"

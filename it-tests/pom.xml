@@ -28,7 +28,8 @@
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-testing</artifactId><version>${opentelemetry.version}</version><scope>test</scope></dependency>
-    <!-- The database of the manual's outbox. -->
+    <!-- The databases of the manual's programs, and of the shop. -->
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.13</version><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.3.232</version><scope>test</scope></dependency>
     <!-- Has Maven copy S3Proxy to target/s3proxy before the tests run, and puts nothing on their class path. -->
     <dependency>
