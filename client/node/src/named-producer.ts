@@ -4,7 +4,7 @@ import { LograftError, ofFailure } from "./errors";
 import { tracked } from "./handler-scope";
 import { murmur2 } from "./partitioner";
 import { type Message, sizeToPublish, toWire } from "./records";
-import { type Sequenced, SequencedOutbox, type SequencedPublished } from "./sequenced-outbox";
+import { SequencedOutbox, type SequencedPublished } from "./sequenced-outbox";
 import { within } from "./timeouts";
 import { endedBy, type Send, tracerOf } from "./tracing";
 
@@ -39,7 +39,6 @@ export class NamedProducer {
   readonly #topics = new Map<string, { partitionCount: number; describedAt: number }>();
   #isSending = false;
   #link?: Link;
-  #lastOutcome: Promise<unknown> = Promise.resolve();
   /** The first failure of a record since the last flush. */
   #unreported?: Error;
   #wake = () => {};
@@ -72,33 +71,22 @@ export class NamedProducer {
     let send = undefined as Send | undefined;
     const result = new Promise<SequencedPublished>((resolve, reject) => {
       if (this.#isClosed) throw new Error("the producer is closed");
-      const outcome = new Promise<SequencedPublished | undefined>((written, failed) => {
-        const record = toWire(message);
-        send = tracerOf(this.#connection)?.startSend(record);
-        const queued = {
-          sequence: message.sequence,
-          record,
-          size: sizeToPublish(record),
-          at: performance.now(),
-          resolve: written,
-          reject: failed,
-        };
-        if (this.#outbox.add(queued)) {
-          if (!this.#isSending) void this.#sendAll();
-          this.#wake();
-        } else {
-          reject(this.#outbox.refusal ?? new LograftError("BUSY", "the buffer is full"));
-          written(undefined);
-        }
-      });
       const fail = (error: Error) => {
         this.#unreported ??= error;
         reject(error);
       };
-      this.#lastOutcome = Promise.all([
-        this.#lastOutcome,
-        outcome.then((published) => published && resolve(published), fail),
-      ]).then(() => {});
+      try {
+        const record = toWire(message);
+        send = tracerOf(this.#connection)?.startSend(record);
+        const size = sizeToPublish(record);
+        const queued = { sequence: message.sequence, record, size, at: performance.now(), resolve, reject: fail };
+        if (!this.#outbox.add(queued))
+          return reject(this.#outbox.refusal ?? new LograftError("BUSY", "the buffer is full"));
+      } catch (error) {
+        return fail(error as Error);
+      }
+      if (!this.#isSending) void this.#sendAll();
+      this.#wake();
     });
     return send ? endedBy([send], result, (place) => [place]) : result;
   }
@@ -119,7 +107,7 @@ export class NamedProducer {
    * @internal
    */
   async settled(): Promise<void> {
-    await this.#lastOutcome;
+    await this.#outbox.settled();
   }
 
   /**
@@ -138,7 +126,7 @@ export class NamedProducer {
    */
   async end(timeoutMs: number): Promise<void> {
     this.#isClosed = true;
-    if (!(await within(timeoutMs, this.#lastOutcome))) this.#giveUp("OUTCOME_UNKNOWN", "the producer was closed");
+    if (!(await within(timeoutMs, this.settled()))) this.#giveUp("OUTCOME_UNKNOWN", "the producer was closed");
     this.#wake();
     this.#onEnd();
     await this.settled();
@@ -194,8 +182,14 @@ export class NamedProducer {
     this.#wake = () => stream.wake();
     while (outbox.count > 0 || (!this.#isClosed && performance.now() - heardAt < IDLE_MS)) {
       for (let queued = outbox.take(); queued; queued = outbox.take()) {
-        const partition = (queued.record.partition ??= await this.#choosePartition(link, queued));
-        stream.send({ ...queued.record, partition, sequence: queued.sequence, producerName });
+        const { topic = "", record } = queued.record;
+        // The partition is chosen as a broker would, but only once, so that a resent record keeps it if the topic has grown.
+        // Without a key the broker chooses by the name and the sequence.
+        if (record?.key) {
+          queued.record.partition ??=
+            murmur2(record.key as Buffer) % (this.#knownCount(topic) ?? (await this.#describe(link, topic)));
+        }
+        stream.send({ topic, partition: queued.record.partition, record, sequence: queued.sequence, producerName });
         producerName = "";
       }
       await stream.changed(TICK_MS);
@@ -210,20 +204,17 @@ export class NamedProducer {
     }
   }
 
-  /**
-   * Chooses as a broker would, but only once, so that a resent record keeps its partition if the topic has grown. Without
-   * a key the broker chooses by the name and the sequence.
-   */
-  async #choosePartition(link: Link, { record: { topic = "", record } }: Sequenced): Promise<number | undefined> {
-    if (!record?.key) return undefined;
-    let known = this.#topics.get(topic);
-    if (!known || performance.now() - known.describedAt >= REFRESH_MS) {
-      const [{ failure, partitions }] = await findTopics(link, [topic]);
-      if (failure) throw ofFailure(failure);
-      known = { partitionCount: partitions.length, describedAt: performance.now() };
-      this.#topics.set(topic, known);
-    }
-    return murmur2(record.key as Buffer) % known.partitionCount;
+  /** The number of a topic's partitions, unless it is time to describe the topic. */
+  #knownCount(topic: string): number | undefined {
+    const known = this.#topics.get(topic);
+    return known && performance.now() - known.describedAt < REFRESH_MS ? known.partitionCount : undefined;
+  }
+
+  async #describe(link: Link, topic: string): Promise<number> {
+    const [{ failure, partitions }] = await findTopics(link, [topic]);
+    if (failure) throw ofFailure(failure);
+    this.#topics.set(topic, { partitionCount: partitions.length, describedAt: performance.now() });
+    return partitions.length;
   }
 
   #giveUp(code: string, cause: string): void {

@@ -41,6 +41,8 @@ export class SequencedOutbox {
   #highestRefused = 0;
   #lastSequence = 0;
   #bytes = 0;
+  /** Each waits for the outcome of the record with its sequence. They are in ascending order. */
+  readonly #waiters: Array<{ sequence: number; resolve: () => void }> = [];
 
   constructor(private readonly bufferBytes: number) {}
 
@@ -50,6 +52,12 @@ export class SequencedOutbox {
 
   get oldest(): Sequenced | undefined {
     return this.#inFlight[0] ?? this.#next.at(-1) ?? this.#later[0];
+  }
+
+  /** Waits until the records that were added so far have their outcomes. */
+  async settled(): Promise<void> {
+    if (this.count > 0)
+      await new Promise<void>((resolve) => this.#waiters.push({ sequence: this.#lastSequence, resolve }));
   }
 
   /** Is set until the refused records are resent. */
@@ -101,8 +109,9 @@ export class SequencedOutbox {
   onResult({ failure, partition, offset, duplicate, unverified }: Result): void {
     const error = failure && ofFailure(failure);
     if (error && !OWN_FAULTS.includes(error.code)) throw error;
-    const { record, size, resolve, reject } = this.#inFlight.shift() as Sequenced;
+    const { sequence, record, size, resolve, reject } = this.#inFlight.shift() as Sequenced;
     this.#bytes -= size + RECORD_OVERHEAD_BYTES;
+    while (this.#waiters[0]?.sequence <= sequence) this.#waiters.shift()?.resolve();
     if (error) return reject(error);
     resolve({
       topic: record.topic as string,
@@ -124,6 +133,7 @@ export class SequencedOutbox {
     this.failure = new LograftError(code, `${cause}; the unacknowledged records may be written, so ${advice}`);
     for (const { reject } of [...this.#inFlight.splice(0), ...this.#next.splice(0).reverse(), ...this.#later.splice(0)])
       reject(this.failure);
+    for (const { resolve } of this.#waiters.splice(0)) resolve();
     return this.failure;
   }
 }
