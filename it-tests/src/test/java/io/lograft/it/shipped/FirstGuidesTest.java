@@ -114,6 +114,7 @@ class FirstGuidesTest {
         PageReader page = new PageReader(host, "docs/guides/python-and-node.md");
         // The packages are installed already.
         page.typeUpTo("pip install");
+        page.typeUpTo("--allow-git");
         page.save("import lograft", "worker.py");
         page.pressControlC(page.startInAnotherTerminal(page.typeUpTo("python3 worker.py")));
         page.save("@lograft/client", "worker.mjs");
