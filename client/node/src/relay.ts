@@ -84,11 +84,11 @@ export class RelayedCall<Request, Response> extends EventEmitter {
         port1.close();
         end({ code: status.UNAVAILABLE, details: textOf(error) });
       });
-    this.#port.on("message", (message: FromThread) => {
-      if (message instanceof Uint8Array) this.emit("data", method.responseDeserialize(bufferOf(message)));
-      else if ("ticket" in message) this.emit("ticket", message.ticket, security);
-      else if ("warning" in message) this.emit("warning", message.warning);
-      else end(message);
+    this.#port.on("message", (posted: FromThread) => {
+      if (posted instanceof Uint8Array) this.emit("data", method.responseDeserialize(bufferOf(posted)));
+      else if ("ticket" in posted) this.emit("ticket", posted.ticket, security);
+      else if ("warning" in posted) this.emit("warning", posted.warning);
+      else end(posted);
     });
   }
 
