@@ -4,6 +4,7 @@ import { findBroker, followBrokers } from "./discovery";
 import { LograftError, textOf } from "./errors";
 import { isInHandler, tracked } from "./handler-scope";
 import { NamedProducer } from "./named-producer";
+import { publishAll } from "./publish-all";
 import { Publisher } from "./publisher";
 import type { Message, Published } from "./records";
 import type { Security } from "./security";
@@ -117,24 +118,7 @@ export class Cluster {
    * first failure it stops taking records, waits for those that it has, and throws.
    */
   publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
-    return tracked(this.#publishAll(messages));
-  }
-
-  async #publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
-    const failures: unknown[] = [];
-    let [added, written] = [0, 0];
-    const outcome = { resolve: () => written++, reject: (error: unknown) => failures.push(error) };
-    try {
-      for await (const message of messages) {
-        while (!this.#publisher.hasRoom) await this.#publisher.progress();
-        this.#publisher.add(message, outcome);
-        added++;
-        if (failures.length > 0) break;
-      }
-    } finally {
-      while (written + failures.length < added) await this.#publisher.progress();
-    }
-    if (failures.length > 0) throw failures[0];
+    return tracked(publishAll(this.#publisher, messages));
   }
 
   /** Returns a producer whose records are written once for each sequence, even across processes. Use a name in one process at a time. */

@@ -8,6 +8,7 @@ import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest
 import { CallerScope, checkHandler, Mark, NO_GENERATOR, withScope } from "./handler-scope";
 import { watched } from "./loop-iterator";
 import type { PipedStreams } from "./piped-streams";
+import type { Writes } from "./publish-all";
 import { Reader } from "./reader";
 import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
 import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
@@ -42,6 +43,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
   /** Collects the sends for the current records. */
   #mark?: Mark;
   #streams?: PipedStreams;
+  #writes?: Writes;
   #hasWarnedOfReadAhead = false;
   readonly #ended: Promise<void>;
   #onEnd = () => {};
@@ -272,7 +274,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
         yield itemOf(records);
         this.#endMark();
         this.#reader.holdFor(this.#streams?.emptied());
-        this.#reader.markHandled();
+        this.#confirmCurrent();
         if (this.#streams) await this.#streams.checkpoint;
       }
     } finally {
@@ -287,6 +289,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
         // Without a group nothing is committed, so nothing has to wait.
         if (this.#options.group) this.#streams = streams;
       },
+      writeWith: (writes) => (this.#writes = writes),
       readsAhead: () => {
         if (!this.#options.group || this.#hasWarnedOfReadAhead) return;
         this.#hasWarnedOfReadAhead = true;
@@ -329,6 +332,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   #confirmCurrent(): void {
     this.#reader.holdFor(this.#mark?.takeSends());
+    this.#reader.holdFor(this.#writes?.take());
     this.#reader.markHandled();
   }
 

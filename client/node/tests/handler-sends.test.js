@@ -122,6 +122,23 @@ test("an unawaited transaction that fails also fails its record", async () => {
   assert.deepEqual(await work(fake, 1, () => void fake.cluster.transact("id", [{ topic: "results" }])), ["RETRY"]);
 });
 
+test("publishAll from a generator over a subscription commits only the records whose results are written", async () => {
+  async function* results(orders) {
+    for await (const { offset } of orders) yield result(offset);
+  }
+  for (const [refused, outcome, committed] of [
+    [2, REFUSED.code, 2],
+    [-1, undefined, 5],
+  ]) {
+    const fake = refusing(refused);
+
+    const code = await fake.cluster.publishAll(results(fake.subscribe())).catch(({ code }) => code);
+
+    await fake.cluster.close();
+    assert.deepEqual([code, fake.committed], [outcome, committed]);
+  }
+});
+
 test("a rejected record is retried if the send that reports it has failed", async () => {
   const fake = refusing(0, 2);
   const handler = ({ record }) => {
