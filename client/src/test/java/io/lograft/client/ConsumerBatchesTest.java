@@ -46,15 +46,18 @@ class ConsumerBatchesTest {
         consumer.onWarning(warnings::add);
     }
 
+    /** A connection of its own knows of a partition that was just added. */
     private void write(int partition) {
-        try (Producer producer = cluster.producer(ProducerOptions.builder()
-                .linger(Duration.ofSeconds(10))
-                .lingerMin(Duration.ofSeconds(10))
-                .build())) {
+        try (Lograft own = Lograft.connect(fake.bootstrap());
+                Producer producer = own.producer(ProducerOptions.builder()
+                        .linger(Duration.ofSeconds(10))
+                        .lingerMin(Duration.ofSeconds(10))
+                        .build())) {
             for (int i = 0; i < 10; i++) {
                 producer.send(ProducerRecord.of("orders", "order " + i).withPartition(partition));
             }
         }
+        assertThat(fake.records(new TopicPartition("orders", partition))).hasSize(10);
     }
 
     @AfterEach
@@ -193,6 +196,31 @@ class ConsumerBatchesTest {
 
         assertThat(fake.records(new TopicPartition("invoices", 0))).hasSize(1);
         assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);
+    }
+
+    @Test
+    void aRebalanceCommitsTheListsThatHaveReturned() throws InterruptedException {
+        fake.addPartitions("orders", 2);
+        write(1);
+        Producer producer = cluster.producer(LINGERING);
+        CountDownLatch handled = new CountDownLatch(20);
+        CompletableFuture<Void> first = CompletableFuture.runAsync(
+                () -> consumer.subscribe("orders").processBatches(4, records -> {
+                    records.forEach(record -> producer.send(INVOICE));
+                    records.forEach(record -> handled.countDown());
+                }),
+                task -> new Thread(task).start());
+        handled.await();
+
+        Consumer second = cluster.consumer("billing").subscribe("orders");
+        while (second.assignment().isEmpty()) {
+            assertThat(second.poll(Duration.ofMillis(20))).isEmpty();
+        }
+
+        assertThat(second.position(second.assignment().iterator().next())).isEqualTo(10);
+        consumer.close();
+        first.join();
+        assertThat(fake.records(new TopicPartition("invoices", 0))).hasSize(20);
     }
 
     @Test
