@@ -38,11 +38,22 @@ final class ExternalToolBenchmarks {
             "/api/events",
             "/metrics?detail=topic");
 
+    /** The readers come after the writers, whose records they read. */
+    private static final List<ClientProgram> CLIENT_PROGRAMS = List.of(
+            new ClientProgram("write.py", "", 1, List.of("lograft", "asyncio", "confluent")),
+            new ClientProgram("write.cjs", "", 1, List.of("publish", "publishAll", "kafkajs")),
+            new ClientProgram("read.py", ", reading", 1, List.of("lograft", "asyncio", "confluent")),
+            new ClientProgram("transact.py", ", transactions", 400, List.of("lograft", "confluent")),
+            new ClientProgram("transact.cjs", ", transactions", 400, List.of("lograft", "kafkajs")));
+
+    /** A program of {@code bench/clients}. The benchmark's number of records is divided by {@code divisor} for it. */
+    private record ClientProgram(String file, String work, int divisor, List<String> clients) {}
+
     private ExternalToolBenchmarks() {}
 
     /**
-     * Measures the client CPU time for each produced record, of Lograft's Python and Node.js packages against
-     * confluent-kafka and KafkaJS.
+     * Measures the client CPU time for a written record, a read one and a transaction, of Lograft's Python and Node.js
+     * packages against confluent-kafka and KafkaJS.
      */
     static void clients(BenchTrial trial) throws Exception {
         BenchEnvironment workbench = trial.workbench();
@@ -66,23 +77,25 @@ final class ExternalToolBenchmarks {
                         workbench.source("client/node/node_modules"),
                         workbench.source("examples/kafka/node/node_modules")));
         String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
-        String count = String.valueOf(trial.options().scaled(trial.options().number("RECORDS", 200_000)));
-        for (String client : List.of("lograft", "asyncio", "confluent", "publish", "publishAll", "kafkajs")) {
-            boolean isPython = Set.of("lograft", "asyncio", "confluent").contains(client);
-            String address = Set.of("confluent", "kafkajs").contains(client)
-                    ? trial.brokers().kafkaAddresses()
-                    : trial.lograft().grpcAddresses();
-            String micros = workbench.run(
-                    paths,
-                    isPython ? python : "node",
-                    "bench/clients/write." + (isPython ? "py" : "cjs"),
-                    client,
-                    address,
-                    topic,
-                    count);
-            trial.figure(
-                    (isPython ? "Python, " : "Node.js, ") + client + ": " + BenchSample.CLIENT_CPU,
-                    Double.parseDouble(micros));
+        int records = trial.options().scaled(trial.options().number("RECORDS", 200_000));
+        for (ClientProgram program : CLIENT_PROGRAMS) {
+            boolean isPython = program.file().endsWith(".py");
+            for (String client : program.clients()) {
+                String address = Set.of("confluent", "kafkajs").contains(client)
+                        ? trial.brokers().kafkaAddresses()
+                        : trial.lograft().grpcAddresses();
+                String micros = workbench.run(
+                        paths,
+                        isPython ? python : "node",
+                        "bench/clients/" + program.file(),
+                        client,
+                        address,
+                        topic,
+                        String.valueOf(Math.max(2, records / program.divisor())));
+                trial.figure(
+                        (isPython ? "Python, " : "Node.js, ") + client + program.work() + ": " + BenchSample.CLIENT_CPU,
+                        Double.parseDouble(micros));
+            }
         }
     }
 
