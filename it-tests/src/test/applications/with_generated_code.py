@@ -1,6 +1,6 @@
 """An application of the suite that runs the manual's loops: with_generated_code.py ROLE NAME INSTANCE
 
-The suite saves the loops beside this file. Only their names and their timeouts are replaced.
+The suite saves the loops beside this file. Only their names, their timeouts and where they begin are replaced.
 """
 
 import os
@@ -24,9 +24,18 @@ def write(result):
     stub.PublishOne(log.PublishOneRequest(topic=f"{name}-out", record=log.NewRecord(value=result)))
 
 
+def interrupt():
+    request = log.PublishOneRequest(topic=f"{name}-out", record=log.NewRecord(value=handler.INTERRUPTED))
+    stub.PublishOne.future(request).cancel()
+
+
+# The loop for queues has its handlers on threads, which sys.exit would end alone.
+sys.exit = os._exit
 source = "".join(Path(__file__).with_name(f"{part}.loop").read_text() for part in ("HEARTBEATS", role))
 for printed, own in {"orders": name, "billing": name, "billing-1": instance, "invoices": f"{name}-out"}.items():
     source = source.replace(f'"{printed}"', repr(own))
+if handler.FROM_NOW_ON:
+    source = source.replace("start=dict(", 'start=dict(offset_reset="OFFSET_RESET_LATEST", ')
 for pattern, scale in {
     r"(?<=get\(timeout=)\d+": lambda seconds: seconds / handler.TIME_FACTOR,
     r'(?<=heartbeats", ")\d+': lambda ms: round(max(1000 * handler.LIVENESS_SECONDS_MIN, ms / handler.TIME_FACTOR)),
@@ -41,7 +50,7 @@ exec(
         "stub": stub,
         "sys": sys,
         "threading": threading,
-        "handle": lambda record: handler.handle(record.value, write),
-        "invoice_lines": lambda record: handler.handle(record.value),
+        "handle": lambda record: handler.handle([record.value], write, interrupt),
+        "invoice_lines": lambda record: handler.results_of(record.value, write, interrupt),
     },
 )

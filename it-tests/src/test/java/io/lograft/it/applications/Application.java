@@ -45,6 +45,7 @@ final class Application implements AutoCloseable {
     private final List<Job> jobs = new ArrayList<>();
 
     private int nextId;
+    private boolean mayEnd;
 
     Application(Client client, Role role, String name, Lograft cluster, Programs programs, Path root)
             throws IOException {
@@ -53,12 +54,14 @@ final class Application implements AutoCloseable {
         this.name = name;
         this.cluster = cluster;
         this.programs = programs;
+        this.mayEnd = !client.isWhole();
         this.folder = Files.createDirectory(root.resolve(name));
         environment.put("TIME_FACTOR", Integer.toString(ScaledTime.FACTOR));
         environment.put("POLL_INTERVAL_FACTOR", Integer.toString(ScaledTime.FACTOR));
         environment.put("LIVENESS_MS_MIN", Long.toString(ScaledTime.LIVENESS_MIN.toMillis()));
         cluster.admin().createTopic(NewTopic.of(name).withPartitions(PARTITIONS));
-        cluster.admin().createTopic(NewTopic.of(name + "-out").withPartitions(1));
+        cluster.admin()
+                .createTopic(NewTopic.of(name + "-out").withPartitions(1).withConfig("max.message.bytes", "800000"));
         if (role == Role.QUEUE) {
             String leaseMs = Long.toString(ScaledTime.ofLiveness(LEASE).toMillis());
             cluster.queues().create(NewQueue.of(name, name).withSetting(QueueKeys.LEASE, leaseMs));
@@ -76,6 +79,16 @@ final class Application implements AutoCloseable {
     /** Leaves the poll interval at its default, which is longer than any wait of the suite. */
     void keepPollInterval() {
         environment.put("POLL_INTERVAL_FACTOR", "1");
+    }
+
+    /** Makes a new group begin at the end of its topic. */
+    void readFromNowOn() {
+        environment.put("FROM_NOW_ON", "true");
+    }
+
+    /** Starts a process again if it ends, as an orchestrator would. */
+    void restartAfterEachEnd() {
+        mayEnd = true;
     }
 
     // ---- what happens
@@ -114,6 +127,17 @@ final class Application implements AutoCloseable {
         cluster.admin().deleteRecords(cluster.admin().endOffsets(partitions()));
     }
 
+    /** Writes jobs until one of each partition is done. The ledger does not expect those that the group has begun after. */
+    void awaitReadingOfEachPartition() {
+        await("each partition is read", () -> {
+            write(PARTITIONS, 0, 0);
+            return done().stream().map(id -> id % PARTITIONS).distinct().count() == PARTITIONS;
+        });
+        Map<Integer, Integer> firsts =
+                done().stream().collect(Collectors.toMap(id -> id % PARTITIONS, id -> id, Math::min));
+        jobs.removeIf(job -> job.id() < firsts.get(job.id() % PARTITIONS));
+    }
+
     private List<TopicPartition> partitions() {
         return IntStream.range(0, PARTITIONS)
                 .mapToObj(number -> new TopicPartition(name, number))
@@ -142,9 +166,7 @@ final class Application implements AutoCloseable {
         Eventually.holds(WAIT, () -> what + "; " + this, () -> {
             for (Instance instance : instances) {
                 if (instance.hasCrashed()) {
-                    assertThat(client.isWhole())
-                            .as(() -> "a process has ended; " + this)
-                            .isFalse();
+                    assertThat(mayEnd).as(() -> "a process has ended; " + this).isTrue();
                     instance.start();
                 }
             }
@@ -183,7 +205,7 @@ final class Application implements AutoCloseable {
 
     // ---- the ledger
 
-    private List<Integer> done() {
+    List<Integer> done() {
         return instances.stream().flatMap(each -> each.printed("done").stream()).toList();
     }
 
@@ -221,6 +243,7 @@ final class Application implements AutoCloseable {
                 return reader.position(out) >= end;
             });
         }
+        results.removeIf(Job.INTERRUPTED::equals);
         return results;
     }
 

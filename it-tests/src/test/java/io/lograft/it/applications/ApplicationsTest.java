@@ -1,5 +1,6 @@
 package io.lograft.it.applications;
 
+import static io.lograft.it.applications.Role.BATCH;
 import static io.lograft.it.applications.Role.GROUP;
 import static io.lograft.it.applications.Role.QUEUE;
 import static io.lograft.it.applications.Role.STAGE;
@@ -8,27 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.testing.FreePorts;
-import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -54,16 +45,16 @@ class ApplicationsTest {
     private static Programs programs;
 
     @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1);
+    final ClusterProcesses oneBroker = new ClusterProcesses(1);
+
+    @RegisterExtension
+    final ClusterProcesses threeBrokers = new ClusterProcesses(3);
 
     @TempDir
     Path root;
 
-    private String storyName;
-
-    private interface Story {
-        void tell(Application application) throws Exception;
-    }
+    private ClusterProcesses brokers = oneBroker;
+    private StoryRunner runner;
 
     @BeforeAll
     static void install() throws Exception {
@@ -72,7 +63,7 @@ class ApplicationsTest {
 
     @BeforeEach
     void noteTheStory(TestInfo test) {
-        storyName = test.getDisplayName();
+        runner = new StoryRunner(test.getDisplayName(), programs, root);
     }
 
     @Test
@@ -130,6 +121,53 @@ class ApplicationsTest {
             // A stage runs its function again for the records of the aborted transaction.
             application.assertLedger(application.client.isWhole() && application.role != STAGE ? 0 : AT_RISK);
             assertThat(application.log()).contains("the database is down");
+        });
+    }
+
+    @Test
+    void aTopicRefusesWhatAHandlerHasSent() throws Exception {
+        startBroker();
+        forEach(ALL_ROLES, application -> {
+            application.writeAround(Job.Fault.REFUSED, AT_RISK);
+            Instance only = application.start();
+            if (application.role != QUEUE) {
+                assertThat(only.awaitEnd()).as("the exit status").isNotZero();
+                only.start();
+            }
+
+            application.assertLedger(AT_RISK);
+            assertThat(application.log()).contains("more than the limit of 800000");
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void aHandlerEndsItsProcess() throws Exception {
+        startBroker();
+        forEach(ALL_ROLES, application -> {
+            Instance only = startAndCommit(application);
+            application.writeAround(Job.Fault.EXIT, AT_RISK);
+            assertThat(only.awaitEnd()).as("the exit status").isEqualTo(3);
+            assertThat(application.log())
+                    .as("the process has not waited for its own handler")
+                    .doesNotContain("not returned");
+            only.start();
+
+            application.assertLedger(AT_RISK);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void sendsAreInterruptedOrCancelled() throws Exception {
+        startBroker();
+        forEach(ALL_ROLES, application -> {
+            application.writeAround(Job.Fault.INTERRUPT, AT_RISK);
+            Instance only = application.start();
+
+            application.assertLedger(0);
+            only.stop();
+            assertThat(application.log()).isEmpty();
         });
     }
 
@@ -192,17 +230,24 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void theBrokerRestartsDuringALongJob() throws Exception {
         startBroker();
-        broker.expectFaults();
-        Phaser restart = new Phaser(applicationCount(ALL_ROLES)) {
-            @Override
-            protected boolean onAdvance(int phase, int parties) {
-                broker.kill(List.of(1));
-                broker.restart(List.of(1));
-                return true;
-            }
-        };
+        killDuringALongJob();
+    }
+
+    @Test
+    void threeBrokersAreKilledInTurnDuringALongJob() throws Exception {
+        startThreeBrokers();
+        killDuringALongJob();
+    }
+
+    private void killDuringALongJob() {
+        brokers.expectFaults();
+        Phaser restart = onArrival(() -> brokers.ids().forEach(id -> {
+            brokers.kill(List.of(id));
+            brokers.restart(List.of(id));
+        }));
         forEach(ALL_ROLES, application -> {
             Job running;
             try {
@@ -218,7 +263,30 @@ class ApplicationsTest {
             }
             application.release();
 
-            application.assertLedger(AT_RISK);
+            application.assertLedger(AT_RISK * brokers.ids().size());
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void handlersFailWhileOneOfThreeBrokersIsDead() throws Exception {
+        startThreeBrokers();
+        brokers.expectFaults();
+        Phaser kill = onArrival(() -> brokers.kill(List.of(2)));
+        forEach(ALL_ROLES, application -> {
+            try {
+                startAndCommit(application);
+                application.write(AT_RISK, 200, 1);
+            } finally {
+                kill.arriveAndAwaitAdvance();
+            }
+            application.restartAfterEachEnd();
+            for (Job.Fault fault : List.of(Job.Fault.THROW, Job.Fault.REFUSED, Job.Fault.EXIT)) {
+                application.awaitBegun(application.writeAround(fault, AT_RISK));
+                application.awaitFinished();
+            }
+
+            application.assertLedger(4 * AT_RISK);
         });
     }
 
@@ -230,8 +298,8 @@ class ApplicationsTest {
         String address = "127.0.0.1:" + port;
         int longerThanIdleMs = (int) Nginx.IDLE_TIMEOUT.toMillis() * 3 / 2;
         prepareBroker("advertised.address=" + address);
-        try (Nginx _ = new Nginx(root, port, broker.address(1))) {
-            broker.restart(List.of(1));
+        try (Nginx _ = new Nginx(root, port, brokers.address(1))) {
+            brokers.restart(List.of(1));
             forEach(ALL_ROLES, application -> {
                 application.connectTo(address);
                 startAndCommit(application);
@@ -262,7 +330,7 @@ class ApplicationsTest {
     @Tag("long")
     void recordsAreDeletedBeforeTheGroupHasReadThem() throws Exception {
         startBroker();
-        forEach(List.of(GROUP, STAGE), application -> {
+        forEach(List.of(GROUP, BATCH, STAGE), application -> {
             Instance only = startAndCommit(application);
             only.stop();
             application.writeAndDelete(AT_RISK);
@@ -271,6 +339,26 @@ class ApplicationsTest {
 
             application.assertLedger(0);
             assertThat(application.log()).contains(application.name() + "-0: offset 50 does not exist any more");
+        });
+    }
+
+    @Test
+    void aGroupThatHasBegunAtTheEndLosesItsPosition() throws Exception {
+        startBroker();
+        forEach(List.of(GROUP, STAGE), application -> {
+            application.readFromNowOn();
+            application.write(AT_RISK, 0, 0);
+            Instance only = application.start();
+            application.awaitReadingOfEachPartition();
+            application.awaitFinished();
+            only.stop();
+            application.writeAndDelete(AT_RISK);
+            application.write(AT_RISK, 0, 1);
+            only.start();
+
+            application.assertLedger(0);
+            assertThat(application.done()).as("the jobs that are done").allMatch(id -> id >= AT_RISK);
+            assertThat(application.log()).contains("does not exist any more");
         });
     }
 
@@ -283,7 +371,24 @@ class ApplicationsTest {
 
     private void startBroker() throws IOException {
         prepareBroker();
-        broker.restart(List.of(1));
+        brokers.restart(List.of(1));
+    }
+
+    private void startThreeBrokers() throws IOException {
+        brokers = threeBrokers;
+        prepareBroker();
+        brokers.restart(brokers.ids());
+    }
+
+    /** Runs the action once all applications have arrived. */
+    private Phaser onArrival(Runnable action) {
+        return new Phaser(runner.applicationCount(ALL_ROLES)) {
+            @Override
+            protected boolean onAdvance(int phase, int parties) {
+                action.run();
+                return true;
+            }
+        };
     }
 
     /** Chooses the broker's ports and settings, without starting it. */
@@ -293,48 +398,12 @@ class ApplicationsTest {
                 "share.coordinator.state.topic.num.partitions=1",
                 "transaction.state.log.num.partitions=1"));
         all.addAll(List.of(settings));
-        broker.startSome(List.of(), root, all.toArray(String[]::new));
+        brokers.startSome(List.of(), root, all.toArray(String[]::new));
     }
 
-    private int applicationCount(List<Role> roles) {
-        return roles.stream().mapToInt(role -> clientsOf(role).size()).sum();
-    }
-
-    /** In the gate, the clients take turns: a story has two of them for groups, and one for each other role. */
-    private List<Client> clientsOf(Role role) {
-        List<Client> all = new ArrayList<>(
-                Stream.of(Client.values()).filter(client -> client.has(role)).toList());
-        Collections.rotate(all, (storyName + role).hashCode());
-        return TestSize.of(all.subList(0, role == GROUP ? 2 : 1), all);
-    }
-
-    /** Tells the story with each client in each of these roles, and reports all that fail. */
-    private void forEach(List<Role> roles, Story story) {
-        List<Executable> outcomes = new ArrayList<>();
-        try (Lograft cluster = Lograft.connect(broker.bootstrap());
-                ExecutorService threads = Executors.newCachedThreadPool()) {
-            for (Role role : roles) {
-                for (Client client : clientsOf(role)) {
-                    String name = (client + "-" + role).toLowerCase(Locale.ROOT);
-                    Future<?> outcome = threads.submit(() -> {
-                        try (Application application = new Application(client, role, name, cluster, programs, root)) {
-                            application.connectTo(broker.bootstrap());
-                            story.tell(application);
-                        }
-                        return name;
-                    });
-                    outcomes.add(() -> rethrow(name, outcome));
-                }
-            }
-        }
-        Assertions.assertAll(outcomes);
-    }
-
-    private static void rethrow(String name, Future<?> outcome) throws InterruptedException {
-        try {
-            outcome.get();
-        } catch (ExecutionException failed) {
-            throw new AssertionError(name + ": " + failed.getCause().getMessage(), failed.getCause());
+    private void forEach(List<Role> roles, StoryRunner.Story story) {
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            runner.run(cluster, brokers.bootstrap(), roles, story);
         }
     }
 }

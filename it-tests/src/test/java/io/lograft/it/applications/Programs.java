@@ -30,7 +30,7 @@ final class Programs {
         Shell.inRoot()
                 .run(PageProgram.WAIT, "cp", "-r", "examples/target/python/lograft", generated.toString())
                 .orFail();
-        copy(packages, "handler.py", "with_package.py", "with-package.mjs");
+        copy(packages, "handler.py", "with_package.py", "with_asyncio.py", "with-package.mjs");
         copy(generated, "handler.py", "with_generated_code.py");
         Map<String, PageProgram> loops = Map.of(
                 "HEARTBEATS", PageProgram.after("## Heartbeats", SIMPLE_API, "python"),
@@ -55,6 +55,8 @@ final class Programs {
                     case SDK, SDK_POLL_LOOP -> java(client);
                     case PYTHON ->
                         List.of(python, packages.resolve("with_package.py").toString());
+                    case PYTHON_ASYNCIO ->
+                        List.of(python, packages.resolve("with_asyncio.py").toString());
                     case NODE ->
                         List.of("node", packages.resolve("with-package.mjs").toString());
                     case GENERATED ->

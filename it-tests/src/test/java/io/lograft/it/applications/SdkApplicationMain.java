@@ -5,9 +5,11 @@ import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.ExactlyOnceStage;
 import io.lograft.client.Lograft;
+import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.RecordMetadata;
 import io.lograft.it.fixtures.Eventually;
 import java.io.File;
 import java.io.IOException;
@@ -25,27 +27,32 @@ public final class SdkApplicationMain {
 
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
 
+    /** The shutdown hook of the poll loop waits for this. */
+    private static final CompletableFuture<Void> LOOP_END = new CompletableFuture<>();
+
     private final Lograft cluster;
     private final Producer producer;
     private final String name;
+    private final Client client;
 
-    private SdkApplicationMain(Lograft cluster, String name) {
+    private SdkApplicationMain(Lograft cluster, Client client, String name) {
+        this.client = client;
         this.cluster = cluster;
         this.producer = cluster.producer();
         this.name = name;
     }
 
     public static void main(String[] arguments) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
         try (Lograft cluster = Lograft.connect(System.getenv("LOGRAFT_BOOTSTRAP"))) {
-            SdkApplicationMain application = new SdkApplicationMain(cluster, arguments[2]);
-            if (Client.valueOf(arguments[0]) == Client.SDK_POLL_LOOP) {
-                application.pollLoop(ended);
+            SdkApplicationMain application =
+                    new SdkApplicationMain(cluster, Client.valueOf(arguments[0]), arguments[2]);
+            if (application.client == Client.SDK_POLL_LOOP) {
+                application.pollLoop();
             } else {
                 application.run(Role.valueOf(arguments[1]), arguments[3]);
             }
         } finally {
-            ended.complete(null);
+            LOOP_END.complete(null);
         }
     }
 
@@ -53,11 +60,17 @@ public final class SdkApplicationMain {
         switch (role) {
             case GROUP -> {
                 onExit(cluster::close);
-                cluster.consumer(name, options().build()).subscribe(name).process(this::handleAndWrite);
+                cluster.consumer(name, options().build())
+                        .subscribe(name)
+                        .process(record -> handleAndWrite(List.of(record)));
+            }
+            case BATCH -> {
+                onExit(cluster::close);
+                cluster.consumer(name, options().build()).subscribe(name).processBatches(500, this::handleAndWrite);
             }
             case QUEUE -> {
                 onExit(cluster::close);
-                cluster.queue(name).subscribe(name).process(8, delivery -> handleAndWrite(delivery.record()));
+                cluster.queue(name).subscribe(name).process(8, delivery -> handleAndWrite(List.of(delivery.record())));
             }
             case STAGE -> {
                 ExactlyOnceStage stage = new ExactlyOnceStage(
@@ -71,16 +84,16 @@ public final class SdkApplicationMain {
         }
     }
 
-    private void pollLoop(CompletableFuture<Void> ended) {
+    private void pollLoop() {
         AtomicBoolean isRunning = new AtomicBoolean(true);
         onExit(() -> {
             isRunning.set(false);
-            ended.join();
+            LOOP_END.join();
         });
         try (Consumer consumer = cluster.consumer(name, options().build()).subscribe(name)) {
             while (isRunning.get()) {
                 for (ConsumerRecord record : consumer.poll(Duration.ofSeconds(1))) {
-                    handleAndWrite(record);
+                    handleAndWrite(List.of(record));
                 }
             }
         }
@@ -97,42 +110,68 @@ public final class SdkApplicationMain {
                 .maxPollInterval(
                         defaults.maxPollInterval().dividedBy(Long.parseLong(System.getenv("POLL_INTERVAL_FACTOR"))))
                 .rebalanceTimeout(ScaledTime.of(defaults.rebalanceTimeout()))
+                .offsetReset(System.getenv("FROM_NOW_ON") == null ? defaults.offsetReset() : OffsetReset.FROM_NOW_ON)
                 .sessionTimeout(ScaledTime.ofLiveness(SESSION_TIMEOUT));
     }
 
-    private void handleAndWrite(ConsumerRecord record) {
-        Job job = work(record);
-        resultsOf(job).forEach(result -> producer.send(result).join());
-        System.out.println("done " + job.id());
+    private void handleAndWrite(List<ConsumerRecord> records) {
+        List<Job> jobs =
+                records.stream().map(record -> Job.parse(record.valueText())).toList();
+        jobs.forEach(job -> work(job).forEach(this::send));
+        jobs.forEach(job -> System.out.println("done " + job.id()));
     }
 
     private List<ProducerRecord> handle(ConsumerRecord record) {
-        Job job = work(record);
-        System.out.println("done " + job.id());
-        return resultsOf(job);
-    }
-
-    private List<ProducerRecord> resultsOf(Job job) {
-        return job.results().stream()
-                .map(result -> ProducerRecord.of(name + "-out", result))
-                .toList();
-    }
-
-    private static Job work(ConsumerRecord record) {
         Job job = Job.parse(record.valueText());
-        System.out.println("began " + job.id());
-        if (job.fault() == Job.Fault.THROW && isFirstAttempt(job)) {
-            throw new IllegalStateException("the database is down");
+        List<ProducerRecord> results = work(job);
+        System.out.println("done " + job.id());
+        return results;
+    }
+
+    /** A loop of the application's own has to wait for its sends. */
+    private void send(ProducerRecord result) {
+        CompletableFuture<RecordMetadata> sent = producer.send(result);
+        if (client == Client.SDK_POLL_LOOP) {
+            sent.join();
         }
-        if (job.fault() == Job.Fault.HANG && isFirstAttempt(job)) {
-            Eventually.holds(Duration.ofHours(1), "the handler is released", new File("released")::exists);
+    }
+
+    /** Returns the results. */
+    private List<ProducerRecord> work(Job job) {
+        System.out.println("began " + job.id());
+        switch (job.fault() != Job.Fault.NONE && isFirstAttempt(job) ? job.fault() : Job.Fault.NONE) {
+            case NONE -> {}
+            case THROW -> throw new IllegalStateException("the database is down");
+            case HANG -> Eventually.holds(Duration.ofHours(1), "the handler is released", new File("released")::exists);
+            case EXIT -> {
+                LOOP_END.complete(null);
+                System.exit(3);
+            }
+            case REFUSED -> {
+                send(resultOf("x".repeat(Job.REFUSED_BYTES)));
+                return List.of();
+            }
+            case INTERRUPT -> interruptSends();
         }
         if (job.workMs() > 0) {
             new CompletableFuture<Void>()
                     .completeOnTimeout(null, job.workMs(), TimeUnit.MILLISECONDS)
                     .join();
         }
-        return job;
+        return job.results().stream().map(this::resultOf).toList();
+    }
+
+    private void interruptSends() {
+        producer.send(resultOf(Job.INTERRUPTED)).cancel(true);
+        Thread.currentThread().interrupt();
+        producer.flush();
+        if (!Thread.interrupted()) {
+            throw new IllegalStateException("the interrupt was lost");
+        }
+    }
+
+    private ProducerRecord resultOf(String value) {
+        return ProducerRecord.of(name + "-out", value);
     }
 
     private static boolean isFirstAttempt(Job job) {
