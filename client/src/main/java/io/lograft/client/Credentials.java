@@ -71,7 +71,7 @@ public final class Credentials {
     /**
      * Loads TLS credentials from a directory as {@code lograft security} writes it. It has {@code ca.crt}, and for
      * authentication either {@code tls.crt} and {@code tls.key}, or {@code user} and {@code password}, or
-     * {@code token}. Renewed files take effect without a restart.
+     * {@code token}. Renewed files take effect without a restart, also for open streams.
      *
      * @throws LograftException with INVALID_CONFIG if the files cannot be used
      */
@@ -150,7 +150,8 @@ public final class Credentials {
     /**
      * Returns a copy that authenticates with a JSON Web Token. Throws IllegalStateException without TLS.
      *
-     * @param token invoked for each call on the client's network thread, so it must neither block nor throw
+     * @param token invoked for each call, and once a second for open streams, which continue with a new token. It runs
+     *     on the client's network thread, so it must neither block nor throw.
      */
     public Credentials withToken(Supplier<String> token) {
         return withSecret(() -> "Bearer " + token.get());
@@ -194,6 +195,10 @@ public final class Credentials {
         Map<String, Supplier<String>> more = new HashMap<>(headers);
         more.put(name, value);
         return new Credentials(tls, more, tunnel);
+    }
+
+    Map<String, String> headerValues() {
+        return ClientChannelSecurity.valuesOf(headers);
     }
 
     ClientChannelSecurity forChannels() {

@@ -8,6 +8,7 @@ import io.lograft.client.serde.Deserializer;
 import io.lograft.client.serde.Serializer;
 import io.lograft.client.serde.TypedConsumer;
 import io.lograft.client.serde.TypedProducer;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.client.transport.ClientMetricsObservers;
 import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.Session;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -118,11 +120,19 @@ public final class Lograft implements AutoCloseable {
 
     /** Returns a client that adds these headers to its calls, as {@link #withHeader} adds one. */
     public Lograft withHeaders(Map<String, String> headers) {
+        Map<String, String> checked = Credentials.none().withHeaders(headers).headerValues();
+        return withChangingHeaders(() -> checked);
+    }
+
+    /**
+     * Like {@link #withHeaders}, for a caller whose rights can change. If the headers change, open streams take the new
+     * ones within a second, or are opened again.
+     *
+     * @param headers invoked for each call on the client's network thread, so it must neither block nor throw
+     */
+    public Lograft withChangingHeaders(Supplier<Map<String, String>> headers) {
         checkOpen();
-        return new Lograft(
-                options,
-                new Session(session, Credentials.none().withHeaders(headers).forChannels()),
-                flushesAtExit);
+        return new Lograft(options, new Session(session, ClientChannelSecurity.delegated(headers)), flushesAtExit);
     }
 
     /**

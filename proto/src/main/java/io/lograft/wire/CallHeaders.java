@@ -23,6 +23,9 @@ public final class CallHeaders {
     /** Beside {@link #ON_BEHALF_OF}: the user agent of the client for whom a broker calls. */
     public static final Metadata.Key<String> CALLERS_AGENT = key("lograft-user-agent");
 
+    /** A response header of a stream, by which its client names it in {@code RenewCredentials}. */
+    public static final Metadata.Key<String> RENEWAL_TICKET = key("lograft-renewal-ticket");
+
     private CallHeaders() {}
 
     /** Throws IllegalArgumentException for an invalid header name. */

@@ -57,6 +57,13 @@ public final class GrpcErrors {
                 .build());
     }
 
+    /** Returns the failure with another gRPC status. Its message and details stay, and with them its error code. */
+    public static StatusRuntimeException withStatus(StatusRuntimeException failure, Code status) {
+        Status sent = StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers());
+        return StatusProto.toStatusRuntimeException(
+                sent.toBuilder().setCode(status.value()).build(), failure.getTrailers());
+    }
+
     private static Map<String, String> shortened(Map<String, String> details) {
         Map<String, String> shortened = new HashMap<>();
         details.forEach((name, value) -> shortened.put(name, shortened(value)));

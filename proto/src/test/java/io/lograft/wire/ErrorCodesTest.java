@@ -75,7 +75,8 @@ final class ErrorCodesTest {
 
                 A gRPC call that fails as a whole ends with the status in the table, and carries a `google.rpc.ErrorInfo`. Its domain is
                 `lograft.io`, its reason is the code's name with the prefix `ERROR_CODE_`, and its metadata have the details. A reply
-                about several partitions or topics has a code for each of them instead.
+                about several partitions or topics has a code for each of them instead. A stream of the simple API has the status
+                `UNAVAILABLE` for all passing failures.
 
                 ## Fields
 

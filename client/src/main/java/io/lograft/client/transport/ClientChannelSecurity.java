@@ -1,41 +1,60 @@
 package io.lograft.client.transport;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall;
-import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.ClientTls;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.wire.CallHeaders;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Configures TLS on the SDK's gRPC channels, and adds authentication and other headers to its calls. */
-public final class ClientChannelSecurity implements ClientInterceptor {
+/** The TLS settings of the SDK's gRPC channels, and the authentication and other headers of its calls. */
+public final class ClientChannelSecurity {
+    private final Optional<ClientTls> files;
     private final Optional<SslContext> tls;
-    private final Map<String, Supplier<String>> headers;
+    private final Supplier<Map<String, String>> headers;
     private final Optional<Path> tunnel;
+    private final boolean isDelegated;
 
     /** Plaintext where {@code tls} is empty. */
     public ClientChannelSecurity(
             Optional<ClientTls> tls, Map<String, Supplier<String>> headers, Optional<Path> tunnel) {
+        this(tls, () -> valuesOf(headers), tunnel, false);
+    }
+
+    private ClientChannelSecurity(
+            Optional<ClientTls> tls,
+            Supplier<Map<String, String>> headers,
+            Optional<Path> tunnel,
+            boolean isDelegated) {
         this.tunnel = tunnel;
+        this.files = tls;
         this.tls = tls.map(ClientChannelSecurity::context);
         this.headers = headers;
+        this.isDelegated = isDelegated;
+    }
+
+    /** Returns the settings of a proxy's client that shares another's connections, and names its caller in headers. */
+    public static ClientChannelSecurity delegated(Supplier<Map<String, String>> headers) {
+        return new ClientChannelSecurity(Optional.empty(), headers, Optional.empty(), true);
+    }
+
+    /** Returns the current values of these headers. */
+    public static Map<String, String> valuesOf(Map<String, Supplier<String>> headers) {
+        Map<String, String> values = new HashMap<>();
+        headers.forEach((name, value) -> values.put(name, value.get()));
+        return values;
     }
 
     /** Returns a TLS context for gRPC channels that uses the files' current certificates at each handshake. */
@@ -65,7 +84,21 @@ public final class ClientChannelSecurity implements ClientInterceptor {
 
     NettyChannelBuilder applyTo(NettyChannelBuilder channel) {
         tls.ifPresentOrElse(channel::sslContext, channel::usePlaintext);
-        return headers.isEmpty() ? channel : channel.intercept(this);
+        return channel;
+    }
+
+    boolean isDelegated() {
+        return isDelegated;
+    }
+
+    /** Returns the current values of the headers. */
+    Map<String, String> headers() {
+        return headers.get();
+    }
+
+    /** Returns the certificate that a new connection would show. */
+    Optional<Certificate> certificate() {
+        return files.flatMap(own -> own.content().get().own()).map(TlsFiles.Own::certificate);
     }
 
     /** Why a connection failed, in words that name the remedy where TLS is the cause. */
@@ -82,16 +115,5 @@ public final class ClientChannelSecurity implements ClientInterceptor {
                 .anyMatch(failure -> failure instanceof SSLException
                         && !(failure instanceof SslHandshakeTimeoutException)
                         && !(failure instanceof SslClosedEngineException));
-    }
-
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
-            @Override
-            public void start(ClientCall.Listener<R> listener, io.grpc.Metadata sent) {
-                headers.forEach((name, value) -> sent.put(CallHeaders.key(name), value.get()));
-                super.start(listener, sent);
-            }
-        };
     }
 }

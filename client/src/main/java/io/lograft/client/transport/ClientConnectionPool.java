@@ -37,6 +37,7 @@ public final class ClientConnectionPool {
     private final ClientLoop loop;
     private final List<ServerAddress> bootstrap;
     private final ClientChannelSecurity security;
+    private final StreamCredentialRenewer renewer;
     private final Map<ServerAddress, ClientToBrokerConnection> connections = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
     private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
@@ -54,6 +55,7 @@ public final class ClientConnectionPool {
         this.security = security;
         this.loop = loop;
         this.bootstrap = List.copyOf(bootstrap);
+        this.renewer = new StreamCredentialRenewer(loop, security);
     }
 
     /** Uses the channels of another, and adds the headers of {@code security} to each call. */
@@ -62,6 +64,7 @@ public final class ClientConnectionPool {
         this.security = security;
         this.loop = owner.loop;
         this.bootstrap = owner.bootstrap;
+        this.renewer = new StreamCredentialRenewer(loop, security);
     }
 
     /** Declares that this client is in the brokers' own network. Call it before the client's first use. */
@@ -120,7 +123,7 @@ public final class ClientConnectionPool {
      */
     Channel channelAt(ServerAddress address) {
         if (owner != this) {
-            return ClientInterceptors.intercept(owner.channelAt(address), security);
+            return withOwnHeaders(owner.channelAt(address));
         }
         return channelAt(address, view.clusterId());
     }
@@ -160,14 +163,14 @@ public final class ClientConnectionPool {
         boolean isRelayed = entryId != serverId;
         Channel direct = connection.channelTo(
                 new CallTarget(owner.view.clusterId(), isRelayed ? CallTarget.ANY_BROKER : entryId));
-        return (owner == this ? direct : ClientInterceptors.intercept(direct, security))
+        return (owner == this ? direct : withOwnHeaders(direct))
                 .newCall(isRelayed ? relayed(serverId, method) : method, options);
     }
 
     /** Returns a channel to a broker, which chooses the route for each call. */
     public Channel channelTo(int brokerId) {
         if (owner != this) {
-            return ClientInterceptors.intercept(owner.channelTo(brokerId), security);
+            return withOwnHeaders(owner.channelTo(brokerId));
         }
         return new Channel() {
             @Override
@@ -231,17 +234,31 @@ public final class ClientConnectionPool {
     }
 
     private ClientToBrokerConnection connection(ServerAddress address) {
-        ClientToBrokerConnection connection = connections.computeIfAbsent(
-                address, a -> new ClientToBrokerConnection(loop, loop.channel(a, CONNECT_TIMEOUT_MS, security)));
+        ClientToBrokerConnection connection =
+                connections.computeIfAbsent(address, a -> new ClientToBrokerConnection(loop, newChannel(a)));
         if (isClosed) {
             connection.close();
         }
         return connection;
     }
 
+    private ManagedChannel newChannel(ServerAddress address) {
+        ClientCredentialInterceptor credentials = new ClientCredentialInterceptor(
+                loop, security, renewer, () -> loop.channel(address, CONNECT_TIMEOUT_MS, security));
+        return loop.channel(address, CONNECT_TIMEOUT_MS, security, credentials);
+    }
+
+    /** Adds this pool's headers to the calls of its owner's channel. */
+    private Channel withOwnHeaders(Channel shared) {
+        return ClientInterceptors.intercept(shared, new ClientCredentialInterceptor(loop, security, renewer, () -> {
+            throw new IllegalStateException("a client that shares connections has no certificate of its own");
+        }));
+    }
+
     /** Closes all connections, and returns the channels, which terminate a little later. */
     List<ManagedChannel> close() {
         isClosed = true;
+        renewer.close();
         return connections.values().stream()
                 .map(ClientToBrokerConnection::close)
                 .toList();

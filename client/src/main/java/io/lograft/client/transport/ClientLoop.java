@@ -1,5 +1,6 @@
 package io.lograft.client.transport;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.core.ServerAddress;
@@ -121,12 +122,17 @@ public final class ClientLoop implements AutoCloseable {
         return loop.inEventLoop();
     }
 
-    ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ClientChannelSecurity security) {
+    ManagedChannel channel(
+            ServerAddress address,
+            int connectTimeoutMs,
+            ClientChannelSecurity security,
+            ClientInterceptor... interceptors) {
         NettyChannelBuilder channel = security.tunnel()
                 .map(ClientLoop::toTunnel)
                 .orElseGet(() ->
                         Http2Tuning.applyTo(GrpcChannelBuilders.ofClient(address.host(), address.port()), sockets));
         return security.applyTo(channel)
+                .intercept(interceptors)
                 .eventLoopGroup(group)
                 .userAgent(userAgent())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)

@@ -12,6 +12,7 @@ final class GrpcCallDeliveryTracker extends ClientStreamTracer.Factory {
 
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, io.grpc.Metadata headers) {
+        isAnswered = false; // A call with a refused credential may be repeated.
         return new ClientStreamTracer() {
             @Override
             public void outboundHeaders() {

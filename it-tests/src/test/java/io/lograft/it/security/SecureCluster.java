@@ -43,13 +43,13 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 
 /** Brokers that require security, their administrator, and an issuer of tokens. */
-final class SecureCluster implements AutoCloseable {
+public final class SecureCluster implements AutoCloseable {
     static final String PASSWORD = "pä55 \"word\", with: all=sorts\\";
 
-    final ClusterProcesses brokers;
+    public final ClusterProcesses brokers;
     final Path root;
     final CertificateAuthorityDirectory files;
-    final Operator operator;
+    public final Operator operator;
 
     private final ECKey tokenKey = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
     private final HttpServer issuer = HttpServer.create(
@@ -59,19 +59,19 @@ final class SecureCluster implements AutoCloseable {
             HttpHandlers.of(200, new Headers(), new JWKSet(tokenKey).toString()));
     private Lograft admin;
 
-    SecureCluster(Path root) throws IOException, JOSEException {
+    public SecureCluster(Path root) throws IOException, JOSEException {
         this(root, 2);
     }
 
     /** With one broker or two. */
-    SecureCluster(Path root, int count) throws IOException, JOSEException {
+    public SecureCluster(Path root, int count) throws IOException, JOSEException {
         this.root = root;
         brokers = new ClusterProcesses(count).withKafka().withRegistry().withRest();
         files = new CertificateAuthorityDirectory(root.resolve("security"));
         operator = new Operator(brokers, files.root().toString());
     }
 
-    void start() throws IOException {
+    public void start() throws IOException {
         issuer.start();
         operator.runs("security init");
         brokers.start(
@@ -92,21 +92,24 @@ final class SecureCluster implements AutoCloseable {
     }
 
     /** Asks broker 1, which has applied a change when it answers. */
-    Lograft admin() {
+    public Lograft admin() {
         return admin;
     }
 
-    Lograft connect(Credentials credentials) {
+    public Lograft connect(Credentials credentials) {
         return Lograft.connect(LograftOptions.of(brokers.address(1)), credentials);
     }
 
-    /** Returns once both brokers know. */
-    void put(AccessEntry... entries) {
+    /** Returns once all brokers know. */
+    public void put(AccessEntry... entries) {
         admin.admin().access().put(entries);
         settle();
     }
 
     void settle() {
+        if (brokers.ids().size() == 1) {
+            return;
+        }
         long index = admin.admin().describeCluster().metadataIndex();
         try (Lograft second = Lograft.connect(LograftOptions.of(brokers.address(2)), Credentials.of(files.root()))) {
             Eventually.holds(
@@ -117,11 +120,11 @@ final class SecureCluster implements AutoCloseable {
     }
 
     /** The files of a new user with {@link #PASSWORD}, who may use the topic of their name and the groups that begin so. */
-    Path userWithTopic(String name) throws IOException {
+    public Path userWithTopic(String name) throws IOException {
         Path password = Files.writeString(root.resolve("password"), PASSWORD + "\r\n");
         operator.runs("security user add " + name + " --password-file " + password + " --out " + files.user(name));
         operator.runs("security grant " + name + " read,write topic:" + name + " --group " + name + "*");
-        operator.runs("topic create " + name + " -r 2");
+        operator.runs("topic create " + name + " -r " + brokers.ids().size());
         settle();
         return files.user(name);
     }
@@ -133,13 +136,13 @@ final class SecureCluster implements AutoCloseable {
     }
 
     /** Files with which a client trusts the brokers, and is nobody. */
-    Path stranger() throws IOException {
+    public Path stranger() throws IOException {
         CredentialFiles holder = new CredentialFiles(Files.createTempDirectory(root, "stranger"));
         holder.writeTrustedAuthorities(files.trusted());
         return holder.directory();
     }
 
-    String token(String user, Duration life, String... groups) throws JOSEException {
+    public String token(String user, Duration life, String... groups) throws JOSEException {
         SignedJWT token = new SignedJWT(
                 new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
                 new JWTClaimsSet.Builder()

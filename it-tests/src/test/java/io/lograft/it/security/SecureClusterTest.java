@@ -54,6 +54,9 @@ class SecureClusterTest {
     class Revoking extends RevocationCases {}
 
     @Nested
+    class Renewing extends RenewalCases {}
+
+    @Nested
     class GroupsOfTokens extends TokenGroupCases {}
 
     @Nested

@@ -282,6 +282,7 @@ public final class BrokerNode implements AutoCloseable {
                 new EmbeddedConsumerMemoryBudget(transport.admission().budgets());
         logService = new LogServiceApi(
                 ownClients,
+                security.renewalTickets().renewerWith(member.peers()),
                 config.simpleApi(),
                 transport.admission().budgets(),
                 readBudget,

@@ -21,6 +21,7 @@ public final class AuditLogger {
     public enum Event {
         LOGIN(60_000),
         LOGIN_FAILED(1_000),
+        RENEWED(60_000),
         USED(60_000),
         DENIED(1_000),
         WOULD_DENY(60_000),
@@ -71,7 +72,7 @@ public final class AuditLogger {
         entry.addProperty("user", shortened(who.name()));
         entry.addProperty("proof", who.proof().name().toLowerCase(Locale.ROOT));
         entry.addProperty("host", who.host());
-        if (event == Event.LOGIN && !who.groups().isEmpty()) {
+        if ((event == Event.LOGIN || event == Event.RENEWED) && !who.groups().isEmpty()) {
             entry.addProperty("groups", shortened(who.groups().toString()));
         }
         for (int at = 0; at < details.length; at += 2) {

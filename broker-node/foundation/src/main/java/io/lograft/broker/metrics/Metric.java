@@ -642,6 +642,11 @@ public enum Metric {
             "lograft_certificate_reload_failures",
             "How often new certificate files could not be used."),
     FAILED_LOGINS(Section.SECURITY, Type.COUNTER, "lograft_failed_logins", "Logins that were refused."),
+    RENEWED_STREAMS(
+            Section.SECURITY,
+            Type.COUNTER,
+            "lograft_stream_credential_renewals",
+            "How often an open gRPC stream has taken a new token, certificate or password."),
     PLAINTEXT_CONNECTIONS(
             Section.SECURITY,
             Type.GAUGE,

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -196,17 +197,16 @@ public final class BrokerTls {
      * Closes the connection once its certificate or CA is no longer valid. The client reconnects with its current ones.
      */
     private void closeWhenInvalid(Channel connection, SSLSession session) {
+        AtomicBoolean isClosing = new AtomicBoolean();
+        Runnable check = () -> {
+            if (!isClosing.get() && certificates.holder(session).isEmpty()) {
+                isClosing.set(true);
+                ConnectionCloser.closeLapsed(connection);
+            }
+        };
         Future<?> checks = connection
                 .eventLoop()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            if (certificates.holder(session).isEmpty()) {
-                                ConnectionCloser.closeGracefully(connection);
-                            }
-                        },
-                        FIRST_CHECK_MS,
-                        CHECK_INTERVAL_MS,
-                        TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(check, FIRST_CHECK_MS, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
         connection.closeFuture().addListener(closed -> checks.cancel(false));
     }
 }

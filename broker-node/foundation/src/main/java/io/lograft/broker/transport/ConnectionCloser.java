@@ -20,6 +20,29 @@ public final class ConnectionCloser {
         connection.eventLoop().schedule(() -> closeNow(connection), GRACE_MS, TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * Closes a connection whose certificate is no longer valid, like {@link #closeGracefully}. It stays open for as long
+     * as it has streams with renewed credentials.
+     */
+    static void closeLapsed(Channel connection) {
+        connection.close();
+        closeLaterUnlessNeeded(connection);
+    }
+
+    private static void closeLaterUnlessNeeded(Channel connection) {
+        Runnable check = () -> {
+            boolean isNeeded = ConnectionPermit.of(connection)
+                    .map(ConnectionPermit::lapseAndIsNeeded)
+                    .orElse(false);
+            if (isNeeded && connection.isOpen()) {
+                closeLaterUnlessNeeded(connection);
+            } else {
+                closeNow(connection);
+            }
+        };
+        connection.eventLoop().schedule(check, GRACE_MS, TimeUnit.MILLISECONDS);
+    }
+
     public static void closeNow(Channel connection) {
         ChannelHandlerContext first = connection.pipeline().firstContext();
         if (first == null) {

@@ -9,8 +9,10 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One connection's slot under the broker's connection limits ({@link ConnectionAdmission}), with the memory reserved
@@ -39,6 +41,11 @@ public final class ConnectionPermit {
     private volatile boolean hasClaimed;
 
     private boolean hasLimits = true;
+
+    /** The streams that have taken a credential of their own, and so may outlive the connection's certificate. */
+    private final Set<Object> renewedStreams = new HashSet<>();
+
+    private volatile boolean hasLapsed;
 
     ConnectionPermit(ConnectionAdmission admission, Channel channel) {
         this.admission = admission;
@@ -120,6 +127,27 @@ public final class ConnectionPermit {
     /** Closes the connection after its pending responses are sent. */
     public void close() {
         ConnectionCloser.closeGracefully(channel);
+    }
+
+    /** Keeps the connection open for a renewed stream, also if its certificate is no longer valid. */
+    public synchronized void keepOpenFor(Object stream) {
+        renewedStreams.add(stream);
+    }
+
+    /** Undoes {@link #keepOpenFor}. */
+    public synchronized void release(Object stream) {
+        renewedStreams.remove(stream);
+    }
+
+    /** Returns true if the connection's certificate is no longer valid, so that only renewed streams may continue. */
+    public boolean hasLapsed() {
+        return hasLapsed;
+    }
+
+    /** Records that the connection's certificate is no longer valid. Returns true if a renewed stream still needs it. */
+    synchronized boolean lapseAndIsNeeded() {
+        hasLapsed = true;
+        return !renewedStreams.isEmpty();
     }
 
     /** A lease that ends with the connection. */

@@ -79,7 +79,7 @@ public final class GrpcRelayHandlerRegistry extends HandlerRegistry {
     }
 
     /** The method that serves a call in the end: another broker's if the call is relayed, or else its own. */
-    static MethodDescriptor<?, ?> served(MethodDescriptor<?, ?> called) {
+    public static MethodDescriptor<?, ?> served(MethodDescriptor<?, ?> called) {
         String name = called.getFullMethodName();
         return name.startsWith(PREFIX)
                 ? METHODS.get(name.substring(PREFIX.length())).original()

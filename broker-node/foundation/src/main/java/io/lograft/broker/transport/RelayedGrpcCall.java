@@ -9,6 +9,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.wire.GrpcErrors;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -20,16 +23,34 @@ import java.util.function.BooleanSupplier;
  * call, so no call has two sending threads.
  */
 final class RelayedGrpcCall {
+    private static final String RENEWAL =
+            LogServiceGrpc.getRenewCredentialsMethod().getFullMethodName();
+
     private final ServerCall<byte[], byte[]> client;
     private final ClientCall<byte[], byte[]> target;
+    private final Context.CancellableContext outgoing;
     private final Throttle fromClient = new Throttle();
     private final Throttle fromTarget = new Throttle();
     private final Optional<RelayedStreamMemoryLimiter> window;
+    private final Optional<RelayedCallRenewer> renewer;
+    /** Why this broker has cancelled the outgoing call; null if it has not. */
+    private volatile StatusRuntimeException refusal;
 
-    private RelayedGrpcCall(ServerCall<byte[], byte[]> client, ClientCall<byte[], byte[]> target) {
+    private RelayedGrpcCall(
+            ServerCall<byte[], byte[]> client,
+            ClientCall<byte[], byte[]> target,
+            Context.CancellableContext outgoing,
+            Channel channel) {
+        this.outgoing = outgoing;
         this.client = client;
         this.target = target;
         this.window = GrpcCallMemoryLimiter.windowOf(client);
+        this.renewer = GrpcCallerContext.renewable()
+                .map(caller -> new RelayedCallRenewer(
+                        channel,
+                        caller,
+                        () -> refuse(GrpcErrors.exception(
+                                ErrorCode.UNAVAILABLE, "the call was ended: the groups of its user have changed"))));
     }
 
     /**
@@ -40,13 +61,37 @@ final class RelayedGrpcCall {
     static ServerCall.Listener<byte[]> start(
             ServerCall<byte[], byte[]> client, Channel channel, MethodDescriptor<byte[], byte[]> method) {
         CallOptions options = CallOptions.DEFAULT.withDeadline(Context.current().getDeadline());
-        ClientCall<byte[], byte[]> target = channel.newCall(method, options);
-        RelayedGrpcCall relayed = new RelayedGrpcCall(client, target);
+        // Cancelling a context is safe on any thread, and while the other thread sends.
+        Context.CancellableContext outgoing = Context.current().withCancellation();
+        RelayedGrpcCall relayed =
+                new RelayedGrpcCall(client, newCall(outgoing, channel, method, options), outgoing, channel);
+        ClientCall<byte[], byte[]> target = relayed.target;
+        boolean isRenewal = method.getFullMethodName().equals(RENEWAL);
         client.sendHeaders(new Metadata());
-        target.start(relayed.new TargetListener(), GrpcCallerContext.onBehalf());
+        target.start(
+                relayed.new TargetListener(),
+                isRenewal ? GrpcCallerContext.onBehalfWithTerm() : GrpcCallerContext.onBehalf());
+        GrpcCallerContext.renewable()
+                .ifPresent(caller -> caller.onGroupsChanged(relayed.renewer.orElseThrow()::groupsChanged));
         target.request(1);
         client.request(1);
         return relayed.new ClientListener();
+    }
+
+    private static ClientCall<byte[], byte[]> newCall(
+            Context context, Channel channel, MethodDescriptor<byte[], byte[]> method, CallOptions options) {
+        Context former = context.attach();
+        try {
+            return channel.newCall(method, options);
+        } finally {
+            context.detach(former);
+        }
+    }
+
+    /** Ends the outgoing call, which frees what the other broker has sent. The client gets the refusal from onClose. */
+    private void refuse(StatusRuntimeException why) {
+        refusal = why;
+        outgoing.cancel(why);
     }
 
     /** Remembers that a message is to be asked for once the other side is ready. */
@@ -104,7 +149,10 @@ final class RelayedGrpcCall {
     }
 
     private final class TargetListener extends ClientCall.Listener<byte[]> {
-        private volatile StatusRuntimeException refusal;
+        @Override
+        public void onHeaders(Metadata headers) {
+            renewer.ifPresent(own -> own.headersReceived(headers));
+        }
 
         @Override
         public void onMessage(byte[] message) {
@@ -114,17 +162,11 @@ final class RelayedGrpcCall {
             }
         }
 
-        /** Frees what the other broker has sent. The client gets the refusal from onClose. */
-        private void refuse(StatusRuntimeException why) {
-            refusal = why;
-            target.cancel("the client of the relayed call does not read", null);
-        }
-
         /** Takes the window under the throttle's lock, so that the event that releases it cannot come first. */
         private boolean isClientReady() {
             boolean isReady = client.isReady();
             if (!isReady && window.isPresent()) {
-                window.get().hold(this::refuse);
+                window.get().hold(RelayedGrpcCall.this::refuse);
             }
             return isReady;
         }
@@ -132,6 +174,7 @@ final class RelayedGrpcCall {
         @Override
         public void onClose(Status status, Metadata trailers) {
             window.ifPresent(RelayedStreamMemoryLimiter::release);
+            outgoing.close();
             if (client.isCancelled()) {
                 return;
             }

@@ -1,6 +1,7 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.transport.OnBehalfHeaders;
 import io.lograft.client.Lograft;
 import java.util.HashMap;
@@ -36,14 +37,16 @@ final class EmbeddedClientPool {
         this.connector = connector;
     }
 
-    synchronized Lease lease(CallerIdentity user) {
+    /** Returns a client whose calls and streams follow the renewals of the caller's credential. */
+    synchronized Lease lease(RenewableCaller caller) {
+        CallerIdentity user = caller.identity();
         Key key = new Key(user.name(), Math.floorMod(user.host().hashCode(), CLIENTS_PER_USER_MAX));
         Shared shared = connected.compute(
                 key,
                 (same, before) -> before == null
                         ? new Shared(connector.get(), 1)
                         : new Shared(before.cluster(), before.leases() + 1));
-        Lograft own = shared.cluster().withHeaders(OnBehalfHeaders.of(user));
+        Lograft own = shared.cluster().withChangingHeaders(() -> OnBehalfHeaders.of(caller.identity()));
         return new Lease(own, () -> {
             try {
                 own.close();

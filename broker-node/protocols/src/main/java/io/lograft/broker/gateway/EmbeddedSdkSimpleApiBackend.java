@@ -1,6 +1,6 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantByteBudget;
@@ -100,7 +100,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     }
 
     @Override
-    public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant) {
+    public PublishStreamWriter writer(String producerName, Optional<RenewableCaller> user, Tenant tenant) {
         checkOpen();
         if (producerName.isEmpty()) {
             return EmbeddedSdkPublishWriter.plain(
@@ -129,14 +129,14 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
      * Returns a client that acts for the user, if any. Leaders need the user, because they track named producers'
      * sequences by user.
      */
-    EmbeddedClientPool.Lease clientOf(Optional<CallerIdentity> user) {
+    EmbeddedClientPool.Lease clientOf(Optional<RenewableCaller> user) {
         checkOpen();
         return user.map(userClients::lease)
                 .orElseGet(() -> new EmbeddedClientPool.Lease(connection.value().cluster(), () -> {}));
     }
 
     @Override
-    public List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user) {
+    public List<Long> lastSequences(String producerName, String topic, Optional<RenewableCaller> user) {
         checkOpen();
         Map<TopicPartition, Long> found;
         try (EmbeddedClientPool.Lease lease = clientOf(user)) {

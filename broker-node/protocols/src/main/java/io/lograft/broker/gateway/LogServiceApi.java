@@ -5,12 +5,13 @@ import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.transport.CredentialRenewer;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.usage.UnservedRequestTracker;
@@ -30,6 +31,8 @@ import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.ReceiveOneRequest;
 import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.RenewCredentialsRequest;
+import io.lograft.proto.v1.RenewCredentialsResponse;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.SettleOneResponse;
 import io.lograft.proto.v1.SubscribeRequest;
@@ -67,12 +70,14 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     private static final int RECORDS_DEFAULT = 100;
     private static final int RECORDS_MAX = 10_000;
+    private static final int TICKETS_MAX = 10_000;
     private static final int WAIT_MS_MAX = 30_000;
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
     private static final int RESPONSE_BYTES_MAX = 3 << 20;
 
     private final SimpleApiBackend gateway;
     private final SimpleApiQueueClient queues;
+    private final CredentialRenewer renewer;
     private final BrokerResourcePools budgets;
     private final EmbeddedConsumerMemoryBudget reading;
     private final SimpleApiCallExecutor publishCalls;
@@ -91,6 +96,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
      */
     public LogServiceApi(
             EmbeddedClientFactory clients,
+            CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
@@ -99,6 +105,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this(
                 new EmbeddedSdkSimpleApiBackend(
                         clients, unserved, budgets.heap().account(MemoryBudgetCategory.QUEUED_REQUESTS)),
+                renewer,
                 limits,
                 budgets,
                 reading,
@@ -107,21 +114,24 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     private LogServiceApi(
             EmbeddedSdkSimpleApiBackend gateway,
+            CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
-        this(gateway, new SimpleApiQueueClient(gateway::clientOf), limits, budgets, reading, fatal);
+        this(gateway, new SimpleApiQueueClient(gateway::clientOf), renewer, limits, budgets, reading, fatal);
     }
 
     LogServiceApi(
             SimpleApiBackend gateway,
             SimpleApiQueueClient queues,
+            CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
         this.queues = queues;
+        this.renewer = renewer;
         this.gateway = gateway;
         this.budgets = budgets;
         this.reading = reading;
@@ -227,7 +237,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, "topic or producer_name is missing");
             return;
         }
-        Optional<CallerIdentity> user = authenticatedUser();
+        Optional<RenewableCaller> user = authenticatedUser();
         run(
                 fetchCalls,
                 request,
@@ -238,8 +248,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                         .build());
     }
 
-    private static Optional<CallerIdentity> authenticatedUser() {
-        return GrpcCallerContext.current().map(Caller::identity).filter(who -> !who.isAnonymous() && !who.isBroker());
+    private static Optional<RenewableCaller> authenticatedUser() {
+        return GrpcCallerContext.renewable()
+                .filter(caller ->
+                        !caller.identity().isAnonymous() && !caller.identity().isBroker());
     }
 
     private static String fault(FetchOneRequest request) {
@@ -269,9 +281,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     private <Q, R> StreamObserver<Q> publish(
             PublishMessageAdapter<Q, R> form, SimpleApiPublishSession.Limits limits, StreamObserver<R> responses) {
-        Optional<Caller> caller = GrpcCallerContext.current();
+        Optional<RenewableCaller> caller = GrpcCallerContext.renewable();
         // A leader counts new producers by client, so it has to know an anonymous one's address too.
-        Optional<CallerIdentity> user = caller.map(Caller::identity).filter(who -> !who.isBroker());
+        Optional<RenewableCaller> user =
+                caller.filter(known -> !known.identity().isBroker());
         Tenant tenant = tenant();
         SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
         SimpleApiPublishSession<Q, R> session = new SimpleApiPublishSession<>(
@@ -280,7 +293,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                 name -> name.isEmpty()
                         ? gateway.writer(name, user, tenant)
                         : publishers.admit(tenant, () -> gateway.writer(name, user, tenant)),
-                topic -> caller.flatMap(known -> known.authorizeWrite(topic)),
+                topic -> caller.flatMap(known -> known.current().authorizeWrite(topic)),
                 limits,
                 queued);
         Runnable released = () -> {
@@ -348,22 +361,34 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public void receiveOne(ReceiveOneRequest request, StreamObserver<ReceiveOneResponse> response) {
-        Optional<CallerIdentity> user = userIfAclsEnforced();
+        Optional<RenewableCaller> user = userIfAclsEnforced();
         Context call = Context.current();
         run(fetchCalls, request, "", response, memory -> queues.receiveOne(request, user, memory, call::isCancelled));
     }
 
     @Override
     public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> response) {
-        Optional<CallerIdentity> user = userIfAclsEnforced();
+        Optional<RenewableCaller> user = userIfAclsEnforced();
         run(publishCalls, request, "", response, memory -> queues.settleOne(request, user));
     }
 
-    /** Returns the caller's identity, or empty if ACLs are not enforced. */
-    private static Optional<CallerIdentity> userIfAclsEnforced() {
-        return GrpcCallerContext.current()
-                .filter(caller -> caller.authorizer().isEnforcing())
-                .map(Caller::identity);
+    @Override
+    public void renewCredentials(RenewCredentialsRequest request, StreamObserver<RenewCredentialsResponse> response) {
+        if (request.getTicketsCount() > TICKETS_MAX) {
+            GrpcUnaryResponder.refuse(
+                    response, ErrorCode.INVALID_REQUEST, "there are more than " + TICKETS_MAX + " tickets");
+            return;
+        }
+        GrpcUnaryResponder.serve(
+                response,
+                () -> renewer.renew(request.getTicketsList())
+                        .thenApply(done -> RenewCredentialsResponse.getDefaultInstance()));
+    }
+
+    /** Returns the caller, or empty if ACLs are not enforced. */
+    private static Optional<RenewableCaller> userIfAclsEnforced() {
+        return GrpcCallerContext.renewable()
+                .filter(caller -> caller.current().authorizer().isEnforcing());
     }
 
     private static Tenant tenant() {

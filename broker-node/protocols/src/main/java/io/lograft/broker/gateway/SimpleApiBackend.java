@@ -1,6 +1,6 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
@@ -58,10 +58,10 @@ interface SimpleApiBackend extends AutoCloseable {
      * Opens a writer for one stream. A non-empty name makes it a named producer, whose sequences are scoped to the
      * user.
      */
-    PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant);
+    PublishStreamWriter writer(String producerName, Optional<RenewableCaller> user, Tenant tenant);
 
     /** The last sequence of a producer name in each partition of a topic, 0 for none. */
-    List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user);
+    List<Long> lastSequences(String producerName, String topic, Optional<RenewableCaller> user);
 
     /** Opens a reader for one stream, whose first message has been validated. */
     SubscribeStreamReader reader(

@@ -1,6 +1,6 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.transport.GrpcCallerContext;
 import java.util.Optional;
 
@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param user empty if the service runs without the authentication interceptor
  */
-record SimpleApiMemberIdentity(Optional<CallerIdentity> user, String clientId) {
+record SimpleApiMemberIdentity(Optional<RenewableCaller> user, String clientId) {
     private static final String UNNAMED = "simple-api";
     /** Coordinators refuse longer ids, but the header has no limit. */
     private static final int CLIENT_ID_CHARS_MAX = 249;
@@ -25,8 +25,9 @@ record SimpleApiMemberIdentity(Optional<CallerIdentity> user, String clientId) {
 
     /** Returns the caller of the current gRPC call. Must run on the thread that receives the call's messages. */
     static SimpleApiMemberIdentity ofThisCall() {
-        return GrpcCallerContext.current()
-                .map(caller -> new SimpleApiMemberIdentity(Optional.of(caller.identity()), caller.clientId()))
+        return GrpcCallerContext.renewable()
+                .map(caller -> new SimpleApiMemberIdentity(
+                        Optional.of(caller), caller.current().clientId()))
                 .orElse(UNKNOWN);
     }
 }

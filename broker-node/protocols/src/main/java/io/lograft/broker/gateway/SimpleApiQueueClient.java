@@ -1,6 +1,6 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.queue.Delivery;
@@ -23,17 +23,17 @@ import java.util.function.Function;
  * permissions and leaves authorization to the queue's coordinator, which alone knows the queue's topics. All methods
  * block. Thread-safe.
  */
-record SimpleApiQueueClient(Function<Optional<CallerIdentity>, EmbeddedClientPool.Lease> clients) {
+record SimpleApiQueueClient(Function<Optional<RenewableCaller>, EmbeddedClientPool.Lease> clients) {
     private static final int WAIT_MS_DEFAULT = 2_000;
     private static final int WAIT_MS_MAX = 30_000;
 
     /** Returns a client that acts for the user, or for the broker if there is no user. */
-    EmbeddedClientPool.Lease clientOf(Optional<CallerIdentity> user) {
+    EmbeddedClientPool.Lease clientOf(Optional<RenewableCaller> user) {
         return clients.apply(user);
     }
 
     ReceiveOneResponse receiveOne(
-            ReceiveOneRequest request, Optional<CallerIdentity> user, ReadMemory memory, BooleanSupplier isCancelled) {
+            ReceiveOneRequest request, Optional<RenewableCaller> user, ReadMemory memory, BooleanSupplier isCancelled) {
         SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), request.getTopicsList());
         int waitMs = request.getMaxWaitMs() == 0 ? WAIT_MS_DEFAULT : request.getMaxWaitMs();
         SimpleApiQueueRequestValidator.check(
@@ -59,7 +59,7 @@ record SimpleApiQueueClient(Function<Optional<CallerIdentity>, EmbeddedClientPoo
         }
     }
 
-    SettleOneResponse settleOne(SettleOneRequest request, Optional<CallerIdentity> user) {
+    SettleOneResponse settleOne(SettleOneRequest request, Optional<RenewableCaller> user) {
         SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), List.of());
         DeliveryOutcome outcome = SimpleApiQueueRequestValidator.outcome(request);
         try (EmbeddedClientPool.Lease client = clientOf(user)) {

@@ -8,7 +8,7 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.budget.BrokerResourcePools;
@@ -59,6 +59,7 @@ class LogServiceApiTest {
     private final LogServiceApi api = new LogServiceApi(
             gateway,
             NoQueues.GATEWAY,
+            tickets -> CompletableFuture.completedFuture(null),
             MemoryPlan.ofHeap(128 << 20).simpleApi(),
             budgets,
             new EmbeddedConsumerMemoryBudget(budgets),
@@ -391,7 +392,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant) {
+        public PublishStreamWriter writer(String producerName, Optional<RenewableCaller> user, Tenant tenant) {
             return new PublishStreamWriter() {
                 @Override
                 public void write(ProducerRecord record, long sequence, PublishStreamWriter.ResultCallback answer) {
@@ -406,7 +407,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user) {
+        public List<Long> lastSequences(String producerName, String topic, Optional<RenewableCaller> user) {
             return List.of(7L, 0L);
         }
 

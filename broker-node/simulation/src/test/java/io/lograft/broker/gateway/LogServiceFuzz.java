@@ -1,6 +1,6 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.MemoryPlan;
@@ -46,6 +46,7 @@ public final class LogServiceFuzz {
             try (LogServiceApi service = new LogServiceApi(
                     new EverythingGoes(),
                     NoQueues.GATEWAY,
+                    tickets -> CompletableFuture.completedFuture(null),
                     MemoryPlan.ofHeap(128 << 20).simpleApi(),
                     BUDGETS,
                     READING,
@@ -88,13 +89,13 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user, Tenant tenant) {
+        public PublishStreamWriter writer(String producerName, Optional<RenewableCaller> user, Tenant tenant) {
             SDK.writer(producerName, user, tenant).close();
             return new Writer(this);
         }
 
         @Override
-        public List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user) {
+        public List<Long> lastSequences(String producerName, String topic, Optional<RenewableCaller> user) {
             return List.of(7L, 0L);
         }
 

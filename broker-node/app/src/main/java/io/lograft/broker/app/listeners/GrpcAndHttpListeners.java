@@ -16,6 +16,7 @@ import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.gateway.SimpleApiStreamStatus;
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.http.HttpApi;
 import io.lograft.broker.http.HttpListener;
@@ -111,6 +112,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
                 .intercept(targetCheck)
                 .intercept(budgets)
                 .intercept(metrics.grpcInterceptor())
+                .intercept(new SimpleApiStreamStatus())
                 .fallbackHandlerRegistry(new GrpcRelayHandlerRegistry(this::relayChannel))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance())

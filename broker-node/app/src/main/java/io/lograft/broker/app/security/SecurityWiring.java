@@ -40,6 +40,7 @@ import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.BrokerTls;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.broker.transport.RenewalTickets;
 import io.lograft.client.Credentials;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
@@ -91,6 +92,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final BlockingTaskPool tokenWorker;
     private final BlockingTaskPool fileWorker;
     private final CredentialAuthenticator credentialAuth;
+    private final RenewalTickets renewalTickets;
     private final SaslWiring sasl;
     private final Optional<BrokerTls> tls;
     private final GrpcTransport transport;
@@ -135,6 +137,7 @@ public final class SecurityWiring implements AutoCloseable {
                 tokenWorker,
                 CompletableFuture.delayedExecutor(
                         connections.failedAuthenticationDelay().toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+        renewalTickets = new RenewalTickets(config.brokerId());
         sasl = new SaslWiring(config, credentialAuth, passwordWorker);
         tls = certificates.isPresent()
                 ? Optional.of(new BrokerTls(certificates.get(), credentialAuth, security.tls()))
@@ -177,6 +180,7 @@ public final class SecurityWiring implements AutoCloseable {
     public void start(BrokerMetrics metrics) {
         AuditLogger audit = authorizer.audit();
         metrics.register(Metric.FAILED_LOGINS, () -> audit.count(AuditLogger.Event.LOGIN_FAILED));
+        metrics.register(Metric.RENEWED_STREAMS, () -> audit.count(AuditLogger.Event.RENEWED));
         metrics.register(Metric.DENIALS, () -> audit.count(AuditLogger.Event.DENIED));
         metrics.register(Metric.THROTTLED_TIME, authorizer::throttledSeconds);
         metrics.register(
@@ -234,7 +238,13 @@ public final class SecurityWiring implements AutoCloseable {
                 transport.proxiedAddresses(),
                 broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
                 leaderWaits,
+                renewalTickets,
                 loop);
+    }
+
+    /** Returns the tickets of this broker's open streams. */
+    public RenewalTickets renewalTickets() {
+        return renewalTickets;
     }
 
     /** Returns a router without routes, for the port of this API. */

@@ -2,6 +2,7 @@ package io.lograft.broker.access.login;
 
 import io.lograft.access.Names;
 import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallCredential;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
@@ -216,29 +217,66 @@ public final class BrokerCertificates {
      * after a reload, and once an hour.
      */
     public Optional<CallerIdentity> holder(SSLSession session) {
-        record Judged(TlsFiles.Content by, Instant until, CallerIdentity holder) {}
-        TlsFiles.Content now = files.content();
-        if (session.getValue(Judged.class.getName()) instanceof Judged last
-                && last.by().equals(now)
-                && now().isBefore(last.until())) {
-            return Optional.of(last.holder());
+        return checkedChainOf(session).holder();
+    }
+
+    /** Returns the certificate that the client of a session has shown. */
+    public CallCredential.Certificate certificateOf(SSLSession session) {
+        return checkedChainOf(session);
+    }
+
+    private CheckedChain checkedChainOf(SSLSession session) {
+        String key = CheckedChain.class.getName();
+        if (session.getValue(key) instanceof CheckedChain known) {
+            return known;
         }
-        try {
-            List<X509Certificate> chain = chainOf(session);
-            CallerIdentity holder = identify(chain, "");
-            session.putValue(
-                    Judged.class.getName(),
-                    new Judged(
-                            now,
-                            chain.isEmpty()
-                                    ? Instant.MAX
-                                    : Collections.min(
-                                            List.of(Certificates.expiry(chain), now().plus(RECHECK_INTERVAL))),
-                            holder));
-            return Optional.of(holder);
-        } catch (CertificateException lapsed) {
-            LOG.debug("a connection is no longer authenticated: {}", lapsed.getMessage());
-            return Optional.empty();
+        CheckedChain chain = new CheckedChain(chainOf(session));
+        session.putValue(key, chain);
+        return chain;
+    }
+
+    /** Returns a certificate whose validity is checked as that of a session is. */
+    public CallCredential.Certificate watch(List<X509Certificate> chain) {
+        return new CheckedChain(chain);
+    }
+
+    private final class CheckedChain implements CallCredential.Certificate {
+        private record Judged(TlsFiles.Content by, Instant until, CallerIdentity holder) {}
+
+        private final List<X509Certificate> chain;
+        private volatile Judged last;
+
+        private CheckedChain(List<X509Certificate> chain) {
+            this.chain = chain;
+        }
+
+        @Override
+        public List<X509Certificate> chain() {
+            return chain;
+        }
+
+        @Override
+        public boolean isValid() {
+            return holder().isPresent();
+        }
+
+        private Optional<CallerIdentity> holder() {
+            TlsFiles.Content now = files.content();
+            Judged known = last;
+            if (known != null && known.by().equals(now) && now().isBefore(known.until())) {
+                return Optional.of(known.holder());
+            }
+            try {
+                CallerIdentity holder = identify(chain, "");
+                Instant until = chain.isEmpty()
+                        ? Instant.MAX
+                        : Collections.min(List.of(Certificates.expiry(chain), now().plus(RECHECK_INTERVAL)));
+                last = new Judged(now, until, holder);
+                return Optional.of(holder);
+            } catch (CertificateException lapsed) {
+                LOG.debug("a connection is no longer authenticated: {}", lapsed.getMessage());
+                return Optional.empty();
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.model.Failure;
 import java.util.HashSet;
@@ -25,7 +26,7 @@ import java.util.stream.IntStream;
  * that sends a response may call {@link #transformResponse}.
  */
 final class AuthorizationContext<R> {
-    private final Caller caller;
+    private final RenewableCaller sender;
     private final Consumer<R> client;
     private final Set<Resource> read = new HashSet<>();
     private Optional<String> producerName = Optional.empty();
@@ -33,22 +34,31 @@ final class AuthorizationContext<R> {
     private volatile UnaryOperator<R> responseTransform = UnaryOperator.identity();
 
     AuthorizationContext(Caller caller, Consumer<R> client) {
-        this.caller = caller;
+        this(RenewableCaller.of(caller), client);
+    }
+
+    AuthorizationContext(RenewableCaller sender, Consumer<R> client) {
+        this.sender = sender;
         this.client = client;
+        sender.onGroupsChanged(() -> lastCheckedAcls = null);
     }
 
     Caller caller() {
-        return caller;
+        return sender.current();
+    }
+
+    RenewableCaller sender() {
+        return sender;
     }
 
     /** Ends the call unless the caller has this permission. */
     void require(Operation operation, Resource resource) {
-        caller.authorize(operation, resource).ifPresent(RequestFailedException::raise);
+        caller().authorize(operation, resource).ifPresent(RequestFailedException::raise);
     }
 
     /** Ends the call unless the caller has this permission. For changes: the audit log includes the request. */
     void require(Operation operation, Resource resource, Object request) {
-        caller.authorize(operation, resource, () -> GrpcAuditFormatter.of(request))
+        caller().authorize(operation, resource, () -> GrpcAuditFormatter.of(request))
                 .ifPresent(RequestFailedException::raise);
     }
 
@@ -57,7 +67,7 @@ final class AuthorizationContext<R> {
      * revoked.
      */
     void trackRead(Resource resource) {
-        if (caller.authorizer().isEnforcing()) {
+        if (caller().authorizer().isEnforcing()) {
             read.add(resource);
         }
     }
@@ -67,7 +77,7 @@ final class AuthorizationContext<R> {
      * revoked.
      */
     void writesAs(String name) {
-        caller.authorizeProducer(name).ifPresent(RequestFailedException::raise);
+        caller().authorizeProducer(name).ifPresent(RequestFailedException::raise);
         producerName = producerName.or(() -> Optional.of(name));
     }
 
@@ -117,18 +127,18 @@ final class AuthorizationContext<R> {
 
     /** Checks the credentials and permissions again, and returns a failure if the call must end. */
     Optional<Failure> recheck() {
-        AclEvaluator now = caller.authorizer().acls();
+        AclEvaluator now = caller().authorizer().acls();
         boolean haveAclsChanged = !now.equals(lastCheckedAcls);
         lastCheckedAcls = now;
-        return caller.authorizer()
-                .checkCredentials(caller.identity())
+        return caller().authorizer()
+                .checkCredentials(caller().identity())
                 .or(() -> haveAclsChanged ? revokedPermission() : Optional.empty());
     }
 
     private Optional<Failure> revokedPermission() {
         return read.stream()
-                .flatMap(resource -> caller.authorize(Operation.READ, resource).stream())
+                .flatMap(resource -> caller().authorize(Operation.READ, resource).stream())
                 .findFirst()
-                .or(() -> producerName.flatMap(caller::authorizeProducer));
+                .or(() -> producerName.flatMap(caller()::authorizeProducer));
     }
 }

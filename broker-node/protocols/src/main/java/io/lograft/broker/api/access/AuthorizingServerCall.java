@@ -11,12 +11,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.SynchronizationContext;
 import io.lograft.access.Quota;
 import io.lograft.broker.access.BrokerAuthorizer;
-import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.CallCredential;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.RequestQuotaThrottle;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.wire.GrpcErrors;
@@ -53,6 +55,7 @@ final class AuthorizingServerCall<Q, R> extends ForwardingServerCall.SimpleForwa
     private final EventLoop timers;
     private final LeaderReadinessGate leaderWaits;
     private final BooleanSupplier isTransportAllowed;
+    private final StreamCredentialRenewal renewal;
     private final Consumer<AuthorizingServerCall<?, ?>> onTerminated;
     private final SynchronizationContext events = new SynchronizationContext((thread, failure) -> fail(failure));
     private final Queue<Q> waiting = new ArrayDeque<>();
@@ -83,6 +86,7 @@ final class AuthorizingServerCall<Q, R> extends ForwardingServerCall.SimpleForwa
             LeaderReadinessGate leaderWaits,
             EventLoop timers,
             BooleanSupplier isTransportAllowed,
+            StreamCredentialRenewal renewal,
             Consumer<AuthorizingServerCall<?, ?>> onTerminated) {
         super(call);
         this.rule = rule;
@@ -92,18 +96,38 @@ final class AuthorizingServerCall<Q, R> extends ForwardingServerCall.SimpleForwa
         this.throttle = new RequestQuotaThrottle(
                 timers::schedule, () -> !call.isCancelled(), () -> events.execute(this::resume));
         this.isTransportAllowed = isTransportAllowed;
+        this.renewal = renewal;
         this.onTerminated = onTerminated;
     }
 
     /** Starts the service once the caller is authenticated. */
-    void start(Caller caller, Supplier<ServerCall.Listener<Q>> beginning) {
+    void start(RenewableCaller caller, Supplier<ServerCall.Listener<Q>> beginning) {
         events.execute(() -> {
             if (!isTerminated && !isEnded) {
                 authorization = new AuthorizationContext<>(caller, this::respondDirectly);
-                rule.admit(caller);
+                rule.admit(caller.current());
+                if (isStreamOfClient()) {
+                    // Some clients wait for the headers before they send their first request.
+                    sendHeaders(renewal.begin(caller, this::renew));
+                }
                 context = GrpcCallerContext.with(context, caller);
                 context.run(() -> service = beginning.get());
                 resume();
+            }
+        });
+    }
+
+    private boolean isStreamOfClient() {
+        return rule.audience() == RpcAccessRule.Audience.SIGNED_IN
+                && !GrpcRelayHandlerRegistry.served(getMethodDescriptor())
+                        .getType()
+                        .serverSendsOneMessage();
+    }
+
+    private void renew(CallCredential offered) {
+        events.execute(() -> {
+            if (isServed() && !isClosed && renewal.renew(authorization.sender(), offered)) {
+                reauthorize();
             }
         });
     }
@@ -259,6 +283,7 @@ final class AuthorizingServerCall<Q, R> extends ForwardingServerCall.SimpleForwa
 
     private void terminate(Consumer<ServerCall.Listener<Q>> last) {
         isTerminated = true;
+        renewal.end();
         waiting.clear();
         throttle.releaseMemory();
         onTerminated.accept(this);
@@ -288,9 +313,16 @@ final class AuthorizingServerCall<Q, R> extends ForwardingServerCall.SimpleForwa
         events.execute(() -> {
             if (isServed() && !isFinished) {
                 Optional<String> lapse = isTransportAllowed.getAsBoolean()
-                        ? authorization.recheck().map(Failure::message)
+                        ? authorization
+                                .recheck()
+                                .map(Failure::message)
+                                .or(() -> renewal.certificateLapse(authorization.sender()))
                         : Optional.of("plaintext is no longer accepted");
                 lapse.ifPresent(why -> end(new Failure(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
+            }
+            if (isEnded || isClosed) {
+                // A client that does not read the end of its stream must not keep a lapsed connection open.
+                renewal.end();
             }
         });
     }

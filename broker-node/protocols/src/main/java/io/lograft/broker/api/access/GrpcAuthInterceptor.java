@@ -12,8 +12,10 @@ import io.grpc.ServerTransportFilter;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallCredential;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.BrokerCertificates;
@@ -22,9 +24,11 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.transport.ConnectionPermit;
+import io.lograft.broker.transport.CredentialTermHeader;
 import io.lograft.broker.transport.GrpcCallMemoryLimiter;
 import io.lograft.broker.transport.OnBehalfHeaders;
 import io.lograft.broker.transport.ProxiedClientAddresses;
+import io.lograft.broker.transport.RenewalTickets;
 import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
@@ -62,6 +66,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
     private final ProxiedClientAddresses proxiedAddresses;
     private final IntPredicate mayUsePlaintext;
     private final LeaderReadinessGate leaderWaits;
+    private final RenewalTickets tickets;
     private final EventLoop timers;
     private final Set<AuthorizingServerCall<?, ?>> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isCutOff;
@@ -77,6 +82,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
             ProxiedClientAddresses proxiedAddresses,
             IntPredicate mayUsePlaintext,
             LeaderReadinessGate leaderWaits,
+            RenewalTickets tickets,
             EventLoop timers) {
         this.authorizer = credentialAuth.authorizer();
         this.credentialAuth = credentialAuth;
@@ -84,6 +90,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
         this.proxiedAddresses = proxiedAddresses;
         this.mayUsePlaintext = mayUsePlaintext;
         this.leaderWaits = leaderWaits;
+        this.tickets = tickets;
         this.timers = timers;
         if (authorizer.mode() != SecurityMode.OPEN) {
             timers.scheduleEvery(
@@ -148,8 +155,9 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
         OptionalInt claimed = peer.isEncrypted() ? OptionalInt.empty() : claimedBroker(headers);
         BooleanSupplier isTransportAllowed = () -> claimed.stream().allMatch(mayUsePlaintext);
         GrpcCallMetrics usage = new GrpcCallMetrics(authorizer, method);
-        AuthorizingServerCall<Q, R> gated =
-                new AuthorizingServerCall<>(call, rule, usage, leaderWaits, timers, isTransportAllowed, open::remove);
+        StreamCredentialRenewal renewal = new StreamCredentialRenewal(tickets, GrpcCallMemoryLimiter.permitOf(call));
+        AuthorizingServerCall<Q, R> gated = new AuthorizingServerCall<>(
+                call, rule, usage, leaderWaits, timers, isTransportAllowed, renewal, open::remove);
         open.add(gated);
         if (!isTransportAllowed.getAsBoolean()) {
             gated.end(new Failure(
@@ -173,18 +181,20 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                         () -> identify(peer, claimed, headers)
                                 .thenApply(identity -> effectiveIdentity(identity, headers)))
                 .thenApply(identity -> admitted(call, rule, identity, headers, claimed))
-                .whenComplete((identity, failure) -> {
+                .thenApply(identity -> credentialOf(identity, call, headers))
+                .whenComplete((credential, failure) -> {
                     if (failure != null) {
                         gated.end(RequestFailedException.in(failure));
                         return;
                     }
+                    CallerIdentity identity = credential.identity();
                     boolean isCharged =
                             headers.containsKey(CallHeaders.ON_BEHALF_OF) && headers.containsKey(CallHeaders.CHARGED);
                     String clientId = Objects.toString(headers.get(CallHeaders.CLIENT_ID), "");
                     ClientConnectionUsageMeter meter = usage.identified(identity, clientId, headers, peer.meters());
-                    gated.start(
-                            new Caller(authorizer, identity, clientId, method.getBareMethodName(), isCharged, meter),
-                            () -> next.startCall(gated, headers));
+                    Caller caller =
+                            new Caller(authorizer, identity, clientId, method.getBareMethodName(), isCharged, meter);
+                    gated.start(new RenewableCaller(caller, credential), () -> next.startCall(gated, headers));
                 });
         return gated.listener();
     }
@@ -232,6 +242,20 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
             }
         });
         return identity;
+    }
+
+    private CallCredential credentialOf(CallerIdentity identity, ServerCall<?, ?> call, Metadata headers) {
+        if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
+            return CredentialTermHeader.read(
+                    headers,
+                    identity,
+                    user -> authorizer.acls().passwords(user),
+                    chain -> certificates.orElseThrow().watch(chain));
+        }
+        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return identity.proof() == CallerIdentity.Proof.CERTIFICATE && session != null
+                ? new CallCredential(identity, certificates.map(own -> own.certificateOf(session)), false)
+                : CallCredential.of(identity);
     }
 
     private boolean mayLiftLimits(RpcAccessRule<?, ?> rule, CallerIdentity identity) {

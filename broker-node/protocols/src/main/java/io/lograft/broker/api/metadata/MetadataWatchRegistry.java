@@ -7,6 +7,7 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -45,6 +46,14 @@ public final class MetadataWatchRegistry {
         MetadataWatchSender watch = new MetadataWatchSender(state, request, client);
         client.setOnReadyHandler(() -> loop.execute(watch::update));
         client.setOnCancelHandler(() -> loop.execute(() -> watches.remove(watch)));
+        // Other groups may show or hide any topic.
+        GrpcCallerContext.renewable()
+                .ifPresent(caller -> caller.onGroupsChanged(() -> loop.execute(() -> {
+                    if (watches.contains(watch)) {
+                        watch.requireFullUpdate();
+                        watch.update();
+                    }
+                })));
         boolean isTaken = loop.tryExecute(() -> {
             if (watches.size() >= WATCHES_MAX) {
                 GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, WATCHES_MAX + " clients watch the metadata");
