@@ -23,6 +23,7 @@ import io.lograft.client.queue.Delivery;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueConsumer;
 import io.lograft.client.queue.QueueKeys;
+import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -44,6 +45,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -272,6 +275,27 @@ abstract class RenewalCases {
         assertThatThrownBy(() -> renew(broken, List.of(stream))).hasMessageContaining("UNAUTHENTICATED");
 
         assertThat(stream.isOpen()).isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void anHttpRequestWhoseTokenExpiresWhileItWaitsCostsNoAttempt() throws Exception {
+        cluster.userWithTopic("hugo");
+        cluster.admin().queues().create(NewQueue.of("hugo", "hugo").withSetting(QueueKeys.LEASE, "600000"));
+        Curl curl = new Curl(
+                "https://" + cluster.brokers.restAddress(1),
+                List.of("--cacert", cluster.files.root() + "/ca.crt", "--oauth2-bearer", cluster.token("hugo", BRIEF)));
+        CompletableFuture<Void> written = CompletableFuture.runAsync(
+                () -> write("hugo"), CompletableFuture.delayedExecutor(BRIEF.toSeconds() + 1, TimeUnit.SECONDS));
+
+        curl.post("/queues/hugo/receive?timeout=20000", "").assertIs(401, "expired");
+
+        written.join();
+        try (QueueConsumer successor = cluster.admin().queue("hugo")) {
+            assertThat(successor.subscribe().receive(Duration.ofSeconds(20)))
+                    .extracting(Delivery::attempt)
+                    .containsExactly(1);
+        }
     }
 
     private void queueWithJob(String name) throws IOException {

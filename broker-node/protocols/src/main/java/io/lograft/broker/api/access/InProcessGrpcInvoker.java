@@ -70,7 +70,8 @@ public final class InProcessGrpcInvoker {
                 GrpcCallerContext.with(Context.ROOT, caller).withCancellation();
         try (context) {
             context.run(() -> exchange.run(handlerOf(method), authorized, () -> {
-                if (isDisconnected.getAsBoolean()) {
+                // A record that is leased for a caller who will be refused would cost an attempt.
+                if (isDisconnected.getAsBoolean() || (rule.returnsRecords() && hasLapsed(caller))) {
                     context.cancel(null);
                 }
             }));
@@ -82,6 +83,10 @@ public final class InProcessGrpcInvoker {
         return exchange.responses().stream()
                 .map(response -> rule.prepareResponse(authorization, response))
                 .toList();
+    }
+
+    private static boolean hasLapsed(Caller caller) {
+        return caller.authorizer().checkCredentials(caller.identity()).isPresent();
     }
 
     /** Throws as {@link #call} would before it looks at a request. A front calls this before it prepares a costly one. */
