@@ -320,7 +320,7 @@ def _next_offsets(
     """The first record at or after each offset. Deleted records and the markers of transactions before it are no lag."""
     requests: dict[int, metadata_pb2.ListOffsetsRequest] = collections.defaultdict(metadata_pb2.ListOffsetsRequest)
     for at in committed:
-        if (end := ends.get((at.topic_id, at.partition))) and at.offset < end.log_state.high_watermark:
+        if (end := ends.get((at.topic_id, at.partition))) and at.offset < _readable_end(end):
             queries = requests[end.leader].queries
             queries.add(topic_id=at.topic_id, partition=at.partition, current_leader_epoch=-1, age_of_offset=at.offset)
     offsets: dict[tuple[bytes, int], int] = {}
@@ -393,6 +393,12 @@ def _command(
 
 def _lag(offset: int, partition: metadata_pb2.PartitionDescription) -> int:
     """Leaves out the offsets that a restore or a failover has skipped."""
-    end: int = partition.log_state.high_watermark
+    end = _readable_end(partition)
     bounds: list[int] = [min(max(bound, offset), end) for bound in partition.offset_gaps]
     return max(0, end - offset) - sum(bounds[1::2]) + sum(bounds[::2])
+
+
+def _readable_end(partition: metadata_pb2.PartitionDescription) -> int:
+    """The records of an open transaction cannot be read yet, and neither can those behind it."""
+    state = partition.log_state
+    return state.last_stable_offset if state.HasField("last_stable_offset") else state.high_watermark

@@ -123,6 +123,10 @@ async def transforms(cluster):
     await staging
     assert results == ["aa", "bb", "aa", "bb"]
 
+    # Only the marker of a transaction follows the last result.
+    await cluster.admin.set_group_offsets("py-app-results", {("py-doubled", 0): record.offset + 1})
+    assert [at.lag for at in (await cluster.admin.describe_group("py-app-results")).offsets] == [0]
+
 
 async def offsets(subscription):
     return [record.offset async for record in subscription]
