@@ -81,6 +81,7 @@ install-test:
 fmt:
 	$(MVN) -Pchecks spotless:apply
 	config/checks/python --fix
+	client/node/lint --fix
 
 check:
 	bin/test --gate lint unit
