@@ -136,14 +136,18 @@ export class Worker {
   }
 
   async #serve(stream: Stream, run: Run): Promise<void> {
+    let lastReceivedId = 0;
     while (!this.#isStopped || run.running.size > 0) {
       await stream.changed(WAIT_MS);
       for (const delivery of this.#receive(stream)) {
+        lastReceivedId = delivery.id;
         if (this.#isStopped) stream.send({ settle: [{ id: delivery.id, action: "WORK_ACTION_UNTRIED" }] });
         else if (!stream.failure) this.#begin(delivery, stream, run);
       }
       if (stream.hasEnded) throw new LograftError("UNAVAILABLE", "the broker ended the stream");
     }
+    // Deliveries that are still on their way then cost no attempt.
+    stream.send({ lastReceivedId });
     const deadline = performance.now() + CLOSE_TIMEOUT_MS;
     for (stream.finish(); !stream.hasEnded; this.#receive(stream)) {
       if (performance.now() > deadline)

@@ -92,11 +92,12 @@ test("after a broken stream, free slots take records while a long handler still 
   }
 
   assert.deepEqual(
-    second.requests.map(({ credit, settle }) => [credit, settle?.length]),
+    second.requests.map(({ credit, settle, lastReceivedId }) => [credit, settle?.length, lastReceivedId]),
     [
-      [2, undefined],
-      [1, 1],
-      [1, undefined],
+      [2, undefined, undefined],
+      [1, 1, undefined],
+      [1, undefined, undefined],
+      [undefined, undefined, 1],
     ],
   );
 });

@@ -90,8 +90,10 @@ class Worker:
         inherited = set(self._running)
         stream.send(log.WorkRequest(start=self._start, credit=max(0, concurrency - len(inherited))))
         owed = min(0, concurrency - len(inherited))
+        last_id = 0
         while not self._is_stopped or self._running:
             for delivery in self._receive(stream):
+                last_id = delivery.id
                 if self._is_stopped:
                     stream.send(log.WorkRequest(settle=[_untried(delivery)]))
                 else:
@@ -106,6 +108,7 @@ class Worker:
                 each.result()
             if stream.has_ended:
                 raise LograftError("UNAVAILABLE", f"{stream.link.address} ended the stream")
+        stream.send(log.WorkRequest(last_received_id=last_id))
         self._leave(stream)
 
     def _run(self, stream: QueuedStream[log.WorkResponse], handling: Handling, delivery: log.WorkDelivery) -> None:

@@ -174,4 +174,4 @@ class LivenessTest(SubscribingTest):
             worker.process(job, concurrency=3)
 
         self.assertEqual(waits, [True])
-        self.assertEqual([each.credit for each in connection.links[1].requests], [2, 1, 1])
+        self.assertEqual([each.credit for each in connection.links[1].requests], [2, 1, 1, 0])

@@ -105,6 +105,10 @@ class WorkerTest(unittest.TestCase):
             with self.assertLogs("lograft", "WARNING"):
                 self.assertIsNone(self.pause_ms(after))
 
+    def test_it_names_its_last_delivery_so_that_later_ones_cost_no_attempt(self):
+        self.work(lambda _: None, count=2)
+        self.assertEqual(self.connection.links[0].requests[-1], log.WorkRequest(last_received_id=2))
+
     def test_it_promises_heartbeats_and_may_do_without_renewals(self):
         self.work(lambda _: None, renew=False)
         self.assertTrue(self.connection.links[0].has_promised)

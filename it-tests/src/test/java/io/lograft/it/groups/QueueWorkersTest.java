@@ -212,6 +212,30 @@ class QueueWorkersTest {
     }
 
     @Test
+    void aDeliveryThatCrossesTheEndOfAWorkStreamCostsNoAttempt() throws Exception {
+        cluster.admin().createTopic(NewTopic.of("crossing").withPartitions(1));
+        cluster.producer().send(ProducerRecord.of("crossing", "job")).join();
+        var stream = LogServiceGrpc.newBlockingV2Stub(channel).work();
+        stream.write(WorkRequest.newBuilder()
+                .setStart(WorkRequest.Start.newBuilder().setQueue("crossing").addTopics("crossing"))
+                .setCredit(2)
+                .build());
+        assertThat(stream.read()).isEqualTo(WorkResponse.getDefaultInstance());
+        assertThat(stream.read().getDeliveries(0).getAttempt()).isEqualTo(1);
+
+        stream.write(WorkRequest.newBuilder().setLastReceivedId(0).build());
+        stream.halfClose();
+
+        assertThat(stream.read()).isNull();
+        ReceiveOneRequest next = ReceiveOneRequest.newBuilder()
+                .setQueue("crossing")
+                .setMaxWaitMs(25_000)
+                .build();
+        assertThat(LogServiceGrpc.newBlockingStub(channel).receiveOne(next).getAttempt())
+                .isEqualTo(1);
+    }
+
+    @Test
     void aWorkerThatNamesNoTopicsRenewsItsLeases() {
         cluster.queues().create(NewQueue.of("renewed", "jobs").withSetting("share.record.lock.duration.ms", "3000"));
         cluster.producer().send(ProducerRecord.of("jobs", "long")).join();

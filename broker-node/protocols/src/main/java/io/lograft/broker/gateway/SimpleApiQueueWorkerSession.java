@@ -55,6 +55,10 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
     @GuardedBy("this")
     private long lastId;
 
+    /** The client has said which delivery was its last. */
+    @GuardedBy("this")
+    private boolean isLeaving;
+
     /** Settlements whose results the client may not have read yet. The stream is not read while there are too many. */
     @GuardedBy("this")
     private int unansweredCount;
@@ -110,6 +114,18 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
         }
         credit += request.getCredit();
         request.getSettleList().forEach(this::settle);
+        if (request.hasLastReceivedId()) {
+            releaseAfter(request.getLastReceivedId());
+        }
+    }
+
+    /** These deliveries have crossed the client's decision to stop, so no handler has seen them. */
+    private synchronized void releaseAfter(long lastReceivedId) {
+        isLeaving = true;
+        unsettled.keySet().stream()
+                .filter(id -> id > lastReceivedId)
+                .toList()
+                .forEach(id -> unsettled.remove(id).release());
     }
 
     private synchronized void resumeReading() {
@@ -223,7 +239,7 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
                 unreadCount = 0;
                 resumeReading();
                 int room = (int) Math.min(Math.min(credit, RECORDS_MAX), UNSETTLED_MAX - unsettled.size());
-                if (room > 0) {
+                if (room > 0 && !isLeaving) {
                     receiving = worker;
                     return room;
                 }
@@ -235,7 +251,7 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
 
     private synchronized void sendAll(List<Delivery> deliveries) {
         receiving = null;
-        if (isClosed || hasEnded) {
+        if (isClosed || hasEnded || isLeaving) {
             deliveries.forEach(Delivery::release);
             return;
         }
