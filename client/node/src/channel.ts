@@ -32,6 +32,8 @@ export interface SignIn {
   options: CallOptions;
   /** Tells the credentials from others. With a function as the token, it is set only when the call is sent. */
   identity: string;
+  /** Why the function for the token has kept the call from being sent. */
+  failure?: Error;
 }
 
 /** Each call gets the credentials as they are at that time. A new certificate gets a new connection. */
@@ -81,7 +83,10 @@ export class Channel {
     };
     if (typeof security?.token === "function") {
       signIn.options.credentials = credentials.createFromMetadataGenerator((_, done) => {
-        withToken(security).then((fixed) => done(null, sign(fixed, new Metadata())), done);
+        withToken(security).then(
+          (fixed) => done(null, sign(fixed, new Metadata())),
+          (error: Error) => done((signIn.failure = error)),
+        );
       });
     } else {
       sign(security as FixedSecurity | undefined, signIn.metadata);

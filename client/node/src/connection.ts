@@ -79,7 +79,8 @@ export class Link {
   call<Request, Response>(method: Method<Request, Response>, request: Request, timeoutMs: number): Promise<Response> {
     const { path, requestSerialize, responseDeserialize } = method;
     return new Promise((resolve, reject) => {
-      const { client, metadata, options } = this.#signIn(timeoutMs);
+      const signIn = this.#signIn(timeoutMs);
+      const { client, metadata, options } = signIn;
       const call = client.makeUnaryRequest(
         path,
         requestSerialize,
@@ -89,7 +90,7 @@ export class Link {
         options,
         (error, response) => {
           this.#calls.delete(call);
-          if (error) reject(ofCall(error, this.address));
+          if (error) reject(signIn.failure ?? ofCall(error, this.address));
           else resolve(response as Response);
         },
       );

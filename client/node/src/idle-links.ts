@@ -2,8 +2,9 @@
 
 import type { Connection, Link } from "./connection";
 
-// The longer a link was idle, the likelier its broker has gone unnoticed. A call would then have an unknown outcome.
-const TRUSTED_MS = 1_000;
+// A broker may have gone unnoticed during a pause, above all while the event loop was busy. A call would then have an unknown
+// outcome, so only a call that follows the last one at once goes without a probe.
+const TRUSTED_MS = 10;
 const IDLE_MS = 5_000;
 
 /** A link is used by one caller at a time. An idle one does not keep the process alive. */

@@ -32,6 +32,13 @@ export type SecuritySource = string | Security | undefined;
 const TOKEN = /^[!-~]+$/;
 const TOKEN_TIMEOUT_MS = 10_000;
 
+/** The call that needed the token was not sent. */
+export class TokenFailure extends LograftError {
+  constructor(cause: unknown) {
+    super("UNAVAILABLE", `the function for the token has failed: ${textOf(cause)}`);
+  }
+}
+
 /** The credentials as they are now. Throws INVALID_CONFIG if no call could sign in with them. */
 export function readSecurity(source: SecuritySource): Security | undefined {
   if (source === undefined || source === null) return undefined;
@@ -51,7 +58,7 @@ export async function withToken(security: Security): Promise<FixedSecurity> {
     if (typeof token !== "string" || !TOKEN.test(token)) throw new Error("the result is no string of printable ASCII");
     return { ...security, token };
   } catch (error) {
-    throw new LograftError("UNAVAILABLE", `the function for the token has failed: ${textOf(error)}`);
+    throw new TokenFailure(error);
   }
 }
 

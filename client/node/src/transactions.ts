@@ -8,6 +8,7 @@ import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
 import type { TransactResponse__Output } from "./generated/lograft/v1/TransactResponse";
 import { IdleLinks } from "./idle-links";
 import { type Message, type Published, toWire } from "./records";
+import { TokenFailure } from "./security";
 import { endedBy, tracerOf } from "./tracing";
 
 const TIMEOUT_MS = 90_000;
@@ -85,7 +86,7 @@ export class Transactions {
         failure = known(error);
       }
       if (failure.retriable) this.connection.avoid(link);
-      mayBeWritten ||= isSent && OPEN_OUTCOMES.includes(failure.code);
+      mayBeWritten ||= isSent && !(failure instanceof TokenFailure) && OPEN_OUTCOMES.includes(failure.code);
       const mayPass = failure.retriable || failure.code === "TRANSACTION_ABORTED";
       if (!mayPass || (mayBeWritten && !group) || performance.now() >= deadline) {
         throw mayBeWritten && failure.code !== "OUTCOME_UNKNOWN"

@@ -1,7 +1,7 @@
 const assert = require("node:assert/strict");
 const { spawn } = require("node:child_process");
 const { once } = require("node:events");
-const { test } = require("node:test");
+const { describe, it, test } = require("node:test");
 const { connect } = require("../dist");
 const { Connection, logService } = require("../dist/connection");
 const { Renewal } = require("../dist/renewal");
@@ -23,45 +23,48 @@ const SOURCES = {
   },
 };
 
-for (const [name, sourceOf] of Object.entries(SOURCES)) {
-  test(`open streams and later calls continue with ${name}, also after a failed renewal`, async (context) => {
-    const broker = await secureBroker(context, { asksForCertificate: name.includes("certificate") });
-    const [security, change] = sourceOf(broker);
-    const connection = new Connection([broker.address], security, "test", () => {});
-    const links = [connection.open(), connection.open()];
-    context.after(() => links.forEach((link) => link.close()));
-    const streams = [links[0].stream(logService.Publish), links[1].streamWithHeartbeats(logService.Work)];
-    const credentials = () => broker.streams.map(({ credential }) => credential).join();
-    await until(() => credentials() === "first,first");
+// These tests wait for the check that comes once a second, so they run side by side.
+describe("renewal", { concurrency: true }, () => {
+  for (const [name, sourceOf] of Object.entries(SOURCES)) {
+    it(`open streams and later calls continue with ${name}, also after a failed renewal`, async (context) => {
+      const broker = await secureBroker(context, { asksForCertificate: name.includes("certificate") });
+      const [security, change] = sourceOf(broker);
+      const connection = new Connection([broker.address], security, "test", () => {});
+      const links = [connection.open(), connection.open()];
+      context.after(() => links.forEach((link) => link.close()));
+      const streams = [links[0].stream(logService.Publish), links[1].streamWithHeartbeats(logService.Work)];
+      const credentials = () => broker.streams.map(({ credential }) => credential).join();
+      await until(() => credentials() === "first,first");
 
-    broker.refusals = 1;
-    change();
+      broker.refusals = 1;
+      change();
 
-    await until(() => credentials() === "second,second");
-    await links[1].call(logService.Transact, {}, 30_000);
-    assert.deepEqual([broker.transactedAs, broker.renewals], ["second", 3]);
-    assert.ok(streams.every(({ isQuiet }) => isQuiet));
-  });
-}
+      await until(() => credentials() === "second,second");
+      await links[1].call(logService.Transact, {}, 30_000);
+      assert.deepEqual([broker.transactedAs, broker.renewals], ["second", 3]);
+      assert.ok(streams.every(({ isQuiet }) => isQuiet));
+    });
+  }
 
-test("a worker's stream is renewed from a directory while the event loop is blocked", async (context) => {
-  const broker = await secureBroker(context);
-  const program = `
+  it("a worker's stream is renewed from a directory while the event loop is blocked", async (context) => {
+    const broker = await secureBroker(context);
+    const program = `
     const [brokers, security] = process.argv.slice(1);
     require("../dist").connect({ brokers, security, discover: false }).then((cluster) =>
       cluster.queue("billing").process(() => {
         require("node:fs").writeSync(1, "blocked");
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
       }));`;
-  const worker = spawn(process.execPath, ["-e", program, broker.address, broker.directory], { cwd: __dirname });
-  context.after(() => worker.kill());
-  await until(() => broker.streams.length === 2);
-  broker.streams[1].call.write({ deliveries: [{ id: 1, record: { topic: "orders" } }] });
-  await once(worker.stdout, "data");
+    const worker = spawn(process.execPath, ["-e", program, broker.address, broker.directory], { cwd: __dirname });
+    context.after(() => worker.kill());
+    await until(() => broker.streams.length === 2);
+    broker.streams[1].call.write({ deliveries: [{ id: 1, record: { topic: "orders" } }] });
+    await once(worker.stdout, "data");
 
-  broker.write("token", "second");
+    broker.write("token", "second");
 
-  await until(() => broker.streams[1].credential === "second");
+    await until(() => broker.streams[1].credential === "second");
+  });
 });
 
 test("a function for the token that fails is asked again, and does not end a worker", async (context) => {
@@ -87,6 +90,19 @@ test("a function for the token that fails is asked again, and does not end a wor
   await cluster.close();
   await working;
   assert.match(warnings.join(), /working is retried.*the provider is down/);
+});
+
+test("a transaction that was not sent, because the function for the token has failed, is retried", async (context) => {
+  const { address, ca } = await secureBroker(context);
+  // The calls are the probe of connect, the probe of the transaction, and the transaction.
+  let calls = 0;
+  const token = () => (++calls === 3 ? assert.fail("the provider is down") : "first");
+  const cluster = await connect({ brokers: address, security: { ca, token }, discover: false, onWarning() {} });
+  context.after(() => cluster.close());
+
+  await cluster.transact("id", [{ topic: "ledger", value: "x" }]);
+
+  assert.equal(calls, 5);
 });
 
 test("connect names the failure of the function for the token", async (context) => {

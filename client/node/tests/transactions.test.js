@@ -80,7 +80,7 @@ test("transactions share a connection, which is probed again after a pause", asy
   let now = 0;
   context.mock.method(performance, "now", () => now);
 
-  for (now of [0, 500, 2_000]) await transactions.write("id", MESSAGES);
+  for (now of [0, 5, 100]) await transactions.write("id", MESSAGES);
   transactions.close();
 
   assert.deepEqual(uses(), ["probe transact transact probe transact close"]);
