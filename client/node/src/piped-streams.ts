@@ -3,7 +3,7 @@
 // `pipeline` and `Readable.from` ask for the next record as soon as a stream has buffered the last one. They tell the
 // iterator neither of the stream nor of its progress, so this file has to find the stream by itself.
 
-import { Duplex, Readable, Transform, Writable } from "node:stream";
+import { Duplex, Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SendsEnded } from "./handler-sends";
 
@@ -18,11 +18,23 @@ let endSearch: (() => void) | undefined;
 
 /** Whether the code of Node.js that fills a stream has called this function: itself, through other code, or not at all. */
 export function pumpAbove(callee: (...args: never[]) => unknown): "direct" | "indirect" | undefined {
-  const trace = { stack: "" };
-  Error.captureStackTrace(trace, callee);
-  const frames = String(trace.stack).split("\n").slice(1);
+  const frames = stackAbove(callee).split("\n").slice(1);
   const depth = frames.findIndex((frame) => PUMP.test(frame));
   return depth < 0 ? undefined : depth === 0 ? "direct" : "indirect";
+}
+
+/** The stack trace in the form of Node.js, even if the application has turned traces off or formats them itself. */
+function stackAbove(callee: (...args: never[]) => unknown): string {
+  const usual = { stackTraceLimit: 10, prepareStackTrace: undefined };
+  const own = Object.keys(usual).map((name) => [name, Reflect.get(Error, name)] as const);
+  const trace = { stack: "" };
+  try {
+    for (const [name, value] of Object.entries(usual)) Reflect.set(Error, name, value);
+    Error.captureStackTrace(trace, callee);
+    return String(trace.stack);
+  } finally {
+    for (const [name, value] of own) Reflect.set(Error, name, value);
+  }
 }
 
 /**
@@ -63,7 +75,7 @@ export class PipedStreams {
   readonly #streams: Set<Stream>;
   #wait?: { emptied: SendsEnded; since: number };
 
-  /** @param onHiddenEnd is told if other code than a pipe reads the last stream. */
+  /** @param onHiddenEnd is told if the records go on where these streams cannot be followed. */
   constructor(
     private readonly first: Stream,
     private readonly onHiddenEnd: () => void,
@@ -104,13 +116,9 @@ export class PipedStreams {
       for (const next of pipes) this.#streams.add(next);
       if ((stream as Writable).writableFinished) this.#streams.delete(stream);
       const isRead = stream.listenerCount("readable") + stream.listenerCount("data") > 0;
-      if (pipes.length === 0 && isRead && this.#passesOn(stream)) this.onHiddenEnd();
+      // The output of any other duplex stream, such as a socket, can come at any time after its input.
+      if (passesOn(stream) ? pipes.length === 0 && isRead : destinationsOf(stream).length > 0) this.onHiddenEnd();
     }
-  }
-
-  /** The readable side of a socket, for example, has nothing to do with the records. */
-  #passesOn(stream: Stream): boolean {
-    return stream instanceof Transform || !("write" in stream);
   }
 
   #broken(): Stream | undefined {
@@ -129,8 +137,16 @@ export class PipedStreams {
   }
 }
 
-/** Node.js has no public way to list the destinations of a stream. */
+/** True for a readable stream and a transform. Those of libraries are no instances of the class of Node.js. */
+function passesOn(stream: Stream): boolean {
+  return "_transform" in stream || !("write" in stream);
+}
+
 function pipesOf(stream: Stream): Writable[] {
-  if ("write" in stream && !(stream instanceof Transform)) return [];
-  return (stream as { _readableState?: { pipes?: Writable[] } })._readableState?.pipes ?? [];
+  return passesOn(stream) ? destinationsOf(stream) : [];
+}
+
+/** Node.js has no public way to list the destinations of a stream. Older libraries keep a single one without an array. */
+function destinationsOf(stream: Stream): Writable[] {
+  return [(stream as { _readableState?: { pipes?: Writable[] | Writable } })._readableState?.pipes ?? []].flat();
 }

@@ -15,6 +15,15 @@ const SOURCES = {
   "Readable.from": (orders) => [Readable.from(orders)],
   "Readable.from and a transform": (orders) => [Readable.from(orders, { highWaterMark: 16 }), slowly()],
   batches: (orders) => [orders.batches(1)],
+  // The transforms of the package readable-stream are no instances of the class of Node.js.
+  "a transform of a library": (orders) => [
+    orders,
+    slowly(),
+    Object.setPrototypeOf(
+      slowly(),
+      Object.create(Duplex.prototype, Object.getOwnPropertyDescriptors(Transform.prototype)),
+    ),
+  ],
 };
 
 /** Pipes the records into a sink that fails at an offset, and checks each commit against what the sink has taken. */
@@ -59,6 +68,17 @@ test("streams that are always busy still let their records be committed", async 
   assert.ok(firstCommitAt < 150, `the first commit came after ${firstCommitAt} records`);
 });
 
+test("a pipeline is recognised however the application has set up its stack traces", async (context) => {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  context.after(() => Object.assign(Error, { stackTraceLimit, prepareStackTrace }));
+  const own = { stackTraceLimit: 0, prepareStackTrace: () => "hidden" };
+  Object.assign(Error, own);
+
+  await pipe(SOURCES["a subscription"], 10);
+
+  assert.deepEqual([Error.stackTraceLimit, Error.prepareStackTrace], Object.values(own));
+});
+
 test("a sink may commit", async () => {
   const fake = new FakeCluster(3);
   const orders = fake.subscribe();
@@ -77,6 +97,7 @@ test("the package warns once where it cannot see the sink", async () => {
   const readers = [
     (orders) => pipeline(orders, copy, sink()),
     (orders) => pipeline(Readable.from(copy(orders)), sink()),
+    (orders) => pipeline(orders, Duplex.from(copy), sink()),
     (orders) => Readable.from(orders).toArray(),
     async (orders) => {
       const records = orders[Symbol.asyncIterator]();
@@ -95,7 +116,7 @@ test("the package warns once where it cannot see the sink", async () => {
 
 test("a stream that is destroyed on a quiet topic ends its subscription", async () => {
   const fake = new FakeCluster(1);
-  const stream = Readable.from(fake.subscribe({ untilEnd: false })).resume();
+  const stream = Readable.from(fake.subscribe({ untilEnd: false, maxPollIntervalMs: 1_000 })).resume();
   await until(() => fake.committed === 1);
 
   stream.destroy();
