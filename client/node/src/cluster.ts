@@ -118,7 +118,7 @@ export class Cluster {
    * first failure it stops taking records, waits for those that it has, and throws.
    */
   publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
-    return tracked(publishAll(this.#publisher, messages));
+    return publishAll(this.#publisher, messages);
   }
 
   /** Returns a producer whose records are written once for each sequence, even across processes. Use a name in one process at a time. */

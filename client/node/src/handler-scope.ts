@@ -2,16 +2,24 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { types } from "node:util";
-import { HandlerSends, type SendsEnded } from "./handler-sends";
+import { HandlerSends, Send, type SendsEnded } from "./handler-sends";
 
 /**
  * What a mark stands for.
  *
  * - "handler": a handler, or the body of a loop for one record.
- * - "callback": a rebalance callback, which has no record that could wait for its sends.
+ * - "untracked": a rebalance callback, or a handler or body without a group. No commit could wait for its sends.
  * - "poll": the code after a poll. That may be all the rest of the program, so `close()` does not take it for a handler.
+ * - "source": the async source of a `publishAll`, which may read a subscription.
  */
-type Kind = "handler" | "callback" | "poll";
+export type Kind = "handler" | "untracked" | "poll" | "source";
+
+/** A call of `publishAll`, as its source sees it. */
+interface Writer {
+  call: Send;
+  /** The end of the writes of the messages that the source has yielded so far. */
+  writes(): SendsEnded | undefined;
+}
 
 export const NO_GENERATOR = "the handler is a generator, whose body would not run; use a function or an async function";
 
@@ -23,12 +31,15 @@ export class Mark {
   isActive = true;
   sends?: HandlerSends;
 
-  constructor(readonly kind: Kind = "handler") {}
+  constructor(
+    readonly kind: Kind = "handler",
+    readonly writer?: Writer,
+  ) {}
 
-  async run<Result>(code: () => Result): Promise<Awaited<Result>> {
+  async run<Result>(code: () => Result, outer: readonly Mark[] = []): Promise<Awaited<Result>> {
     users++;
     try {
-      return await scope.run([this], code);
+      return await scope.run([...outer, this], code);
     } finally {
       this.end();
       release();
@@ -42,8 +53,11 @@ export class Mark {
   /** The end of the sends since the last call, or undefined if there is nothing to wait for. */
   takeSends(): SendsEnded | undefined {
     const { sends } = this;
+    if (!sends) return undefined;
     this.sends = undefined;
-    return sends?.ended();
+    // A source that polls or commits would wait for its own publishAll. It waits for the writes so far instead.
+    for (const { writer } of activeMarks()) writer?.call.detach(sends);
+    return sends.ended();
   }
 }
 
@@ -80,15 +94,31 @@ export function checkHandler(handler: unknown): void {
 }
 
 export function isInHandler(): boolean {
-  return activeMarks().some(({ kind }) => kind !== "poll");
+  return activeMarks().some(({ kind }) => kind === "handler" || kind === "untracked");
 }
 
 /** Lets the records of the calling handlers wait for a send, and returns the promise for the application. */
 export function tracked<Result>(sent: Promise<Result>): Promise<Result> {
-  if (users === 0) return sent;
-  const marks = activeMarks().filter(({ kind }) => kind !== "callback");
-  const handlers = marks.map((mark) => (mark.sends ??= new HandlerSends()));
-  return handlers.length === 0 ? sent : HandlerSends.track(sent, handlers);
+  return users === 0 ? sent : new Send().track(sent, callingHandlers());
+}
+
+/** Works like {@link tracked} for a `publishAll`, and lets the subscriptions that its source reads find its writes. */
+export function trackedWithSource(writeAll: () => Promise<void>, writes: Writer["writes"]): Promise<void> {
+  const call = new Send();
+  const written = new Mark("source", { call, writes }).run(writeAll, activeMarks());
+  return call.track(written, callingHandlers());
+}
+
+/** The end of the writes so far of the `publishAll` whose source is the calling code. */
+export function sourceWrites(): SendsEnded | undefined {
+  let innermost: Writer | undefined;
+  for (const { isActive, writer } of scope.getStore() ?? []) if (isActive && writer) innermost = writer;
+  return innermost?.writes();
+}
+
+function callingHandlers(): HandlerSends[] {
+  const marks = activeMarks().filter(({ kind }) => kind === "handler" || kind === "poll");
+  return marks.map((mark) => (mark.sends ??= new HandlerSends()));
 }
 
 function activeMarks(): Mark[] {

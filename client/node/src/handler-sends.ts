@@ -1,6 +1,6 @@
 // Tracks the sends that a handler begins, because its record may be settled or committed only after them.
 
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { staysUnhandled } from "./unhandled-rejections";
 
 /** Why a record has failed. It is wrapped, because a getter or a source of records may throw anything. */
 export interface Failure {
@@ -12,47 +12,58 @@ export interface Failure {
 /** Resolves once the sends have ended, with the first failure that the handler has not looked at. It never rejects. */
 export type SendsEnded = Promise<Failure | undefined>;
 
-interface Send {
+/** A send, and the handlers whose records wait for it. */
+export class Send {
+  /** Is set only if a record waits for the send. */
   failure?: Failure;
   /** The application has awaited the send, or has given it a function for its failure. */
-  isObserved: boolean;
+  isObserved = false;
+  handlers: HandlerSends[] = [];
+
+  /** Adds the send to the sends of these handlers, and returns the promise for the application. */
+  track<Result>(sent: Promise<Result>, handlers: HandlerSends[]): Promise<Result> {
+    if (handlers.length === 0) return sent;
+    this.handlers = handlers;
+    for (const handler of handlers) handler.begin();
+    const end = () => this.handlers.splice(0).forEach((handler) => handler.end(this));
+    sent.then(end, async (error: unknown) => {
+      if (this.handlers.length > 0) this.failure = { error };
+      if (await staysUnhandled(error)) this.isObserved = false;
+      end();
+    });
+    return new TrackedPromise(sent, this);
+  }
+
+  /** Keeps a handler from waiting for this send. */
+  detach(handler: HandlerSends): void {
+    const index = this.handlers.indexOf(handler);
+    if (index >= 0) this.handlers.splice(index, 1)[0].end(this);
+  }
 }
 
 /** The sends of one run of a handler, or of a loop's body. */
 export class HandlerSends {
   readonly #failed: Send[] = [];
   #pendingCount = 0;
-  #hasFailure = false;
   #onEnded?: () => void;
 
-  /** Adds a send to the sends of these handlers, and returns the promise for the application. */
-  static track<Result>(sent: Promise<Result>, handlers: readonly HandlerSends[]): Promise<Result> {
-    const send: Send = { isObserved: false };
-    const end = () => handlers.forEach((handler) => handler.#end(send));
-    for (const handler of handlers) handler.#pendingCount++;
-    sent.then(end, (error: unknown) => {
-      send.failure = { error };
-      end();
-    });
-    return new TrackedPromise(sent, send);
+  begin(): void {
+    this.#pendingCount++;
   }
 
-  /** Undefined if all sends have succeeded already. Call it once, after the last send has begun. */
+  end(send: Send): void {
+    if (send.failure && !send.isObserved) this.#failed.push(send);
+    if (--this.#pendingCount === 0) this.#onEnded?.();
+  }
+
+  /** Undefined if there is nothing to wait for, and no failure. Call it once, after the last send has begun. */
   ended(): SendsEnded | undefined {
-    return this.#pendingCount === 0 && !this.#hasFailure ? undefined : this.#judge();
+    return this.#pendingCount === 0 && this.#failed.length === 0 ? undefined : this.#judge();
   }
 
   async #judge(): SendsEnded {
     if (this.#pendingCount > 0) await new Promise<void>((resolve) => (this.#onEnded = resolve));
-    // If the application passes a failure on to a promise that nothing awaits, Node.js ends the process in this turn.
-    if (this.#hasFailure) await nextTurn();
     return this.#failed.find(({ isObserved }) => !isObserved)?.failure;
-  }
-
-  #end(send: Send): void {
-    if (send.failure) this.#hasFailure = true;
-    if (send.failure && !send.isObserved) this.#failed.push(send);
-    if (--this.#pendingCount === 0) this.#onEnded?.();
   }
 }
 
@@ -67,7 +78,7 @@ class TrackedPromise<Result> extends Promise<Result> {
   constructor(source: Promise<Result>, send: Send) {
     super((resolve, reject) => void source.then(resolve, reject));
     this.#send = send;
-    // If the send has succeeded, the error is that of a function of the application, and stays unhandled.
+    // Any other error, such as that of a function of the application, stays unhandled.
     source.catch(() => send.failure && super.then(undefined, () => {}));
   }
 

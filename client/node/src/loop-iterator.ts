@@ -1,7 +1,6 @@
 // Watches how the application uses the iterator of a subscription.
 
 import { findStream, PipedStreams, pumpAbove } from "./piped-streams";
-import { askingWrites, type Writes } from "./publish-all";
 
 /** What the iterator tells its subscription. */
 export interface Loop {
@@ -9,8 +8,6 @@ export interface Loop {
   enterBody(): void;
   /** The items go into these streams, which buffer them. */
   pipeInto(streams: PipedStreams): void;
-  /** The items, or the messages made from them, go into `publishAll`. */
-  writeWith(writes: Writes): void;
   /** The application asks for items before it has handled the earlier ones, and the package cannot see when it has. */
   readsAhead(): void;
   /** Ends the wait for the next item. */
@@ -46,8 +43,6 @@ export function watched<Item>(items: AsyncGenerator<Item, void>, loop: Loop): As
     const pump = isFirst ? pumpAbove(watchedNext) : undefined;
     seeksStream ||= pump === "direct";
     if (pump === "indirect" || isWaiting) loop.readsAhead();
-    const writes = askingWrites();
-    if (writes) loop.writeWith(writes);
     isFirst = false;
     isWaiting = true;
     return next().then(onResult);

@@ -1,20 +1,62 @@
 // Writes the records of a source, and takes them only as fast as the brokers write.
 
+import { tracked, trackedWithSource } from "./handler-scope";
 import type { Failure, SendsEnded } from "./handler-sends";
 import type { Publisher } from "./publisher";
 import type { Message } from "./records";
 
-/** Tells a subscription when the records that were made from its own are written. */
-export interface Writes {
-  /** The end of the writes since the last call, or undefined if all of them have succeeded. */
-  take(): SendsEnded | undefined;
+type Messages = Iterable<Message> | AsyncIterable<Message>;
+
+export function publishAll(publisher: Publisher, messages: Messages): Promise<void> {
+  const call = new PublishAll(publisher);
+  // Only an async source can read a subscription, and marking it slows down all promises.
+  if (!(Symbol.asyncIterator in Object(messages))) return tracked(call.write(messages));
+  return trackedWithSource(
+    () => call.write(messages),
+    () => call.writes(),
+  );
 }
 
-let asking: Writes | undefined;
+/** One call of `publishAll`. */
+class PublishAll {
+  #pendingCount = 0;
+  #failure?: Failure;
+  #newest = this.#newOutcomes();
+  /** The end of the writes before the newest ones. */
+  #earlier?: SendsEnded;
 
-/** The writes of the `publishAll` that is just asking its source for a record, perhaps through generators. */
-export function askingWrites(): Writes | undefined {
-  return asking;
+  constructor(private readonly publisher: Publisher) {}
+
+  async write(messages: Messages): Promise<void> {
+    const { publisher } = this;
+    try {
+      for await (const message of messages) {
+        while (!publisher.hasRoom) await publisher.progress();
+        publisher.add(message, this.#newest);
+        this.#newest.pendingCount++;
+        this.#pendingCount++;
+        if (this.#failure) break;
+      }
+    } finally {
+      while (this.#pendingCount > 0) await publisher.progress();
+    }
+    if (this.#failure) throw this.#failure.error;
+  }
+
+  /** The end of all writes so far, or undefined if they have succeeded. */
+  writes(): SendsEnded | undefined {
+    if (this.#pendingCount === 0 && !this.#failure) return undefined;
+    const [earlier, newest] = [this.#earlier, this.#newest.ended()];
+    this.#newest = this.#newOutcomes();
+    return (this.#earlier = earlier ? earlier.then((failure) => failure ?? newest) : newest);
+  }
+
+  #newOutcomes(): Outcomes {
+    return new Outcomes((failure) => {
+      this.#failure ??= failure;
+      this.#pendingCount--;
+    });
+  }
 }
 
 /** The outcome of several records. */
@@ -29,9 +71,9 @@ class Outcomes {
   // publishAll throws the failure, so the subscription only has to end.
   readonly reject = (error: unknown) => this.#count({ error, isReported: true });
 
-  ended(): SendsEnded | undefined {
-    if (this.pendingCount === 0) return this.#failure && Promise.resolve(this.#failure);
-    return new Promise((resolve) => (this.#onEnded = () => resolve(this.#failure)));
+  async ended(): SendsEnded {
+    if (this.pendingCount > 0) await new Promise<void>((resolve) => (this.#onEnded = resolve));
+    return this.#failure;
   }
 
   #count(failure?: Failure): void {
@@ -39,53 +81,4 @@ class Outcomes {
     this.onOutcome(failure);
     if (--this.pendingCount === 0) this.#onEnded?.();
   }
-}
-
-export async function publishAll(
-  publisher: Publisher,
-  messages: Iterable<Message> | AsyncIterable<Message>,
-): Promise<void> {
-  let firstFailure: Failure | undefined;
-  let pendingCount = 0;
-  const onOutcome = (failure?: Failure) => {
-    firstFailure ??= failure;
-    pendingCount--;
-  };
-  let outcomes = new Outcomes(onOutcome);
-  const take = () => {
-    const taken = outcomes;
-    outcomes = new Outcomes(onOutcome);
-    return taken.ended();
-  };
-  try {
-    for await (const message of isAsync(messages) ? askedBy({ take }, messages) : messages) {
-      while (!publisher.hasRoom) await publisher.progress();
-      publisher.add(message, outcomes);
-      outcomes.pendingCount++;
-      pendingCount++;
-      if (firstFailure) break;
-    }
-  } finally {
-    while (pendingCount > 0) await publisher.progress();
-  }
-  if (firstFailure) throw firstFailure.error;
-}
-
-/** A generator continues within the call of `next`, so a subscription that it reads can see who is asking. */
-function askedBy(writes: Writes, messages: AsyncIterable<Message>): AsyncIterable<Message> {
-  const source = messages[Symbol.asyncIterator]();
-  const next = () => {
-    const outer = asking;
-    asking = writes;
-    try {
-      return source.next();
-    } finally {
-      asking = outer;
-    }
-  };
-  return { [Symbol.asyncIterator]: () => ({ next, return: source.return?.bind(source) }) };
-}
-
-function isAsync(messages: Iterable<Message> | AsyncIterable<Message>): messages is AsyncIterable<Message> {
-  return typeof (messages as Partial<AsyncIterable<Message>>)[Symbol.asyncIterator] === "function";
 }

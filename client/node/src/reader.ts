@@ -328,7 +328,7 @@ export class Reader {
     if (!callback || partitions.length === 0) return;
     this.isInCallback = true;
     try {
-      await new Mark("callback").run(() => callback(partitions.map(({ topic, partition }) => ({ topic, partition }))));
+      await new Mark("untracked").run(() => callback(partitions.map(({ topic, partition }) => ({ topic, partition }))));
     } catch (error) {
       this.#hasCallbackFailed = !this.#commitFailures.has(error as LograftError);
       throw error;

@@ -5,10 +5,9 @@ import { nextBatchSize, TransactionBuilder } from "./batch-sizes";
 import type { Connection } from "./connection";
 import { LograftError, textOf } from "./errors";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
-import { CallerScope, checkHandler, Mark, NO_GENERATOR, withScope } from "./handler-scope";
+import { CallerScope, checkHandler, type Kind, Mark, NO_GENERATOR, sourceWrites, withScope } from "./handler-scope";
 import { watched } from "./loop-iterator";
 import type { PipedStreams } from "./piped-streams";
-import type { Writes } from "./publish-all";
 import { Reader } from "./reader";
 import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
 import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
@@ -43,7 +42,6 @@ export class Subscription implements AsyncIterable<LogRecord> {
   /** Collects the sends for the current records. */
   #mark?: Mark;
   #streams?: PipedStreams;
-  #writes?: Writes;
   #hasWarnedOfReadAhead = false;
   readonly #ended: Promise<void>;
   #onEnd = () => {};
@@ -112,8 +110,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
     if (this.#isEndPolled) throw new Error("the subscription has ended; check hasEnded before you poll");
     this.#begin("poll", maxRecords);
     this.#endMark();
-    this.#reader.markHandled();
-    if (!this.hasEnded) this.#enter("poll");
+    this.#confirmCurrent();
+    if (this.#options.group && !this.hasEnded) this.#enter("poll");
     try {
       const records = await (this.#polling = this.#next(maxRecords, deadline));
       if (records.length === 0) this.#endMark();
@@ -284,12 +282,11 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   #watch<Item>(items: AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
     return watched(items, {
-      enterBody: () => this.hasEnded || this.#enter("handler"),
+      enterBody: () => this.hasEnded || this.#enter(this.#handlerKind),
       pipeInto: (streams) => {
         // Without a group nothing is committed, so nothing has to wait.
         if (this.#options.group) this.#streams = streams;
       },
-      writeWith: (writes) => (this.#writes = writes),
       readsAhead: () => {
         if (!this.#options.group || this.#hasWarnedOfReadAhead) return;
         this.#hasWarnedOfReadAhead = true;
@@ -307,7 +304,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
         for (;;) {
           const records = this.#nextBuffered(maxRecords) ?? (await this.#next(maxRecords));
           if (records.length === 0) break;
-          this.#mark = new Mark();
+          this.#mark = new Mark(this.#handlerKind);
           if (types.isGeneratorObject(await this.#mark.run(() => handler(records)))) throw new TypeError(NO_GENERATOR);
           this.#confirmCurrent();
         }
@@ -318,7 +315,11 @@ export class Subscription implements AsyncIterable<LogRecord> {
     });
   }
 
-  #enter(kind: "handler" | "poll"): void {
+  get #handlerKind(): Kind {
+    return this.#options.group ? "handler" : "untracked";
+  }
+
+  #enter(kind: Kind): void {
     this.#mark ??= new Mark(kind);
     this.#scope.enter(this.#mark);
   }
@@ -332,7 +333,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   #confirmCurrent(): void {
     this.#reader.holdFor(this.#mark?.takeSends());
-    this.#reader.holdFor(this.#writes?.take());
+    if (this.#options.group && this.#reader.hasUnhandled) this.#reader.holdFor(sourceWrites());
     this.#reader.markHandled();
   }
 

@@ -8,6 +8,7 @@ const { until } = require("./fakes");
 
 const result = (offset) => ({ topic: "results", value: `${offset}` });
 const REFUSED = { code: "RECORD_TOO_LARGE" };
+const LIMIT = { timeout: 30_000 };
 
 /** The ways to run a handler for each record of a group. */
 const READERS = {
@@ -122,20 +123,70 @@ test("an unawaited transaction that fails also fails its record", async () => {
   assert.deepEqual(await work(fake, 1, () => void fake.cluster.transact("id", [{ topic: "results" }])), ["RETRY"]);
 });
 
-test("publishAll from a generator over a subscription commits only the records whose results are written", async () => {
-  async function* results(orders) {
+/** The ways in which a source of publishAll makes messages from a subscription. */
+const GENERATORS = {
+  async *"a loop"(orders) {
     for await (const { offset } of orders) yield result(offset);
+  },
+  async *"a loop that waits before and after each message"(orders) {
+    await Promise.resolve();
+    for await (const { offset } of orders) {
+      yield result(offset);
+      await Promise.resolve();
+    }
+  },
+  async *"a loop around another subscription's loop"(orders) {
+    for await (const { offset } of orders) for await (const _ of new FakeCluster(1).subscribe()) yield result(offset);
+  },
+  async *polls(orders) {
+    while (!orders.hasEnded) for (const { offset } of await orders.poll(1_000, 1)) yield result(offset);
+  },
+};
+
+for (const [name, results] of Object.entries(GENERATORS)) {
+  test(`publishAll from ${name} commits only the records whose results are written`, LIMIT, async () => {
+    for (const [refused, outcome, committed] of [
+      [2, REFUSED.code, 2],
+      [-1, undefined, 5],
+    ]) {
+      const fake = refusing(refused);
+      const orders = fake.subscribe();
+
+      const code = await fake.cluster.publishAll(results(orders)).catch(({ code }) => code);
+
+      await orders.close();
+      await fake.cluster.close();
+      assert.deepEqual([code, fake.committed], [outcome, committed]);
+    }
+  });
+}
+
+test("the source of publishAll may commit and poll the subscription whose records wait for it", LIMIT, async () => {
+  const fake = new FakeCluster(3);
+  const orders = fake.subscribe();
+  const [first] = await orders.poll(5_000, 1);
+  async function* results() {
+    yield result(first.offset);
+    await orders.commit();
+    assert.deepEqual([fake.committed, fake.written], [1, ["0"]]);
+    yield* GENERATORS.polls(orders);
   }
-  for (const [refused, outcome, committed] of [
-    [2, REFUSED.code, 2],
-    [-1, undefined, 5],
-  ]) {
-    const fake = refusing(refused);
 
-    const code = await fake.cluster.publishAll(results(fake.subscribe())).catch(({ code }) => code);
+  await fake.cluster.publishAll(results());
 
+  await fake.cluster.close();
+  assert.equal(fake.committed, 3);
+});
+
+test("a subscription without a group commits nothing, so it waits for no send", LIMIT, async () => {
+  for (const read of [READERS.loop, READERS.poll, READERS.process]) {
+    const fake = new FakeCluster(1);
+    const release = hold(fake);
+
+    await read(fake.subscribe({ group: undefined }), () => void fake.cluster.publishAll([result(0)]));
+
+    release();
     await fake.cluster.close();
-    assert.deepEqual([code, fake.committed], [outcome, committed]);
   }
 });
 
@@ -240,6 +291,32 @@ test("a failure that the application passes on, or causes itself, still ends the
 
     assert.deepEqual([status, stdout, stderr.includes(message)], [1, "", true]);
   }
+});
+
+test("a failure that is passed on to a promise that nothing awaits fails its record, even if the process continues", () => {
+  const program = `
+    const { FakeCluster } = require("./fake-cluster");
+    const handlers = [
+      (send) => void Promise.all([send(), send()]),
+      (send) => [1].forEach(async () => await send()),
+      (send) => void (async () => { try { await send(); } catch {} })(),
+    ];
+    (async () => {
+      for (const event of ["uncaughtException", "unhandledRejection"]) {
+        process.on(event, () => {});
+        for (const handler of handlers) {
+          const fake = Object.assign(new FakeCluster(1), { accepts: () => false });
+          const send = () => fake.cluster.publish({ topic: "results", value: "x" });
+          const error = await fake.subscribe().process(() => handler(send)).catch((error) => error);
+          await fake.cluster.close();
+          console.log(error?.code, fake.committed, process.listenerCount(event));
+        }
+      }
+    })();`;
+
+  const { stdout } = spawnSync(process.execPath, ["-e", program], { cwd: __dirname, encoding: "utf8" });
+
+  assert.equal(stdout, `${REFUSED.code} 0 1\n${REFUSED.code} 0 1\nundefined 1 1\n`.repeat(2));
 });
 
 test("processBatches commits only the arrays before the one that has failed, even after a commit in the handler", async () => {
