@@ -2,6 +2,7 @@ package io.lograft.client;
 
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.group.TopicSubscription;
+import io.lograft.client.transport.ApplicationThreads;
 import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.ListOffsetsClient;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -49,6 +51,7 @@ import java.util.regex.Pattern;
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_NS = 1_000_000_000;
+    private static final long OTHER_CLOSE_WAIT_MS = 30_000;
     /** A longer timeout of a poll would overflow in nanoseconds. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
@@ -71,7 +74,9 @@ public final class Consumer implements AutoCloseable {
     private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
 
     /** The thread that is closing the consumer; others may not enter any more. */
-    private volatile Thread closer;
+    private final AtomicReference<Thread> closer = new AtomicReference<>();
+    /** Set when the closer has entered, and begins to commit and to leave the group. */
+    private volatile boolean isLeaving;
 
     private volatile boolean isClosed;
     /** Set when a close begins. The last poll may still be handled and committed, but no other one follows. */
@@ -184,8 +189,10 @@ public final class Consumer implements AutoCloseable {
         try {
             if (group != null) {
                 long assumedCount = lastPoll.beforeLeaving();
-                group.unsubscribe(requestTimeoutMs);
-                warnings.committedUnconfirmed(group, assumedCount);
+                if (group.isSubscribed()) {
+                    group.unsubscribe(requestTimeoutMs);
+                    warnings.committedUnconfirmed(group, assumedCount);
+                }
             }
         } finally {
             assigned.names().forEach(assigned::end);
@@ -547,7 +554,7 @@ public final class Consumer implements AutoCloseable {
     /**
      * Sends warnings to this listener instead of the log. They explain why no records arrive, for example because a
      * partition has no leader, or that unread records were deleted. The listener is called inside {@link #poll}, and
-     * inside a close that commits records which you have not confirmed.
+     * inside a close that finds a poll which you have not confirmed.
      */
     public void onWarning(java.util.function.Consumer<String> listener) {
         warnings.sendTo(listener);
@@ -724,13 +731,14 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns true if the consumer is closed or closing. */
     boolean isEnding() {
-        return isClosed || isStopping || closer != null;
+        return isClosed || isStopping || closer.get() != null;
     }
 
     /**
      * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
      * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
      * If another thread is handling the list of a poll, it gets a second to finish, or that list is not committed.
+     * If another thread is closing the consumer already, waits up to 30 seconds for that.
      * {@link #process} finishes its current record first. If its handler or a callback calls this method, it returns at once.
      */
     @Override
@@ -751,7 +759,9 @@ public final class Consumer implements AutoCloseable {
         } else if (group != null && group.commitsAutomatically() && !session.isInLoop()) {
             isStopping = true;
             wakeup();
-            lastPoll.awaitHandling();
+            if (!lastPoll.awaitHandling()) {
+                warnings.stillHandling();
+            }
         }
     }
 
@@ -759,10 +769,15 @@ public final class Consumer implements AutoCloseable {
         if (isClosed) {
             return;
         }
-        if (closer == null) {
-            closer = Thread.currentThread();
-        }
+        closer.compareAndSet(null, Thread.currentThread());
         boolean isIn = guard.enterWithin(CLOSE_WAIT_NS, this::wakeup);
+        if (isIn) {
+            closer.set(Thread.currentThread());
+            isLeaving = true;
+        } else if (isLeaving && !session.isInLoop()) {
+            // Going on would cut off the other thread's commit and its rebalance listener.
+            ApplicationThreads.await(() -> isClosed || ApplicationThreads.isExiting(closer.get()), OTHER_CLOSE_WAIT_MS);
+        }
         try {
             if (group != null && !isClosed) {
                 long assumedCount = isIn ? lastPoll.beforeLeaving() : 0;
@@ -781,7 +796,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     private void enter() {
-        Thread closing = closer;
+        Thread closing = closer.get();
         if (isClosed || (closing != null && closing != Thread.currentThread())) {
             throw new IllegalStateException("the consumer is closed");
         }

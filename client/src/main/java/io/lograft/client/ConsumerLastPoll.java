@@ -69,12 +69,15 @@ final class ConsumerLastPoll {
 
     /**
      * Gives the thread that handles the list a second to finish, before another thread closes the consumer. After that,
-     * closing commits nothing of the list, because the close itself may make its handling fail.
+     * closing commits nothing of the list, because the close itself may make its handling fail. Returns false
+     * in that case.
      */
-    void awaitHandling() {
-        if (!ApplicationThreads.await(() -> !records.isHandledByAnotherThread(), HANDLING_WAIT_MS)) {
+    boolean awaitHandling() {
+        boolean isOver = ApplicationThreads.await(() -> !records.isHandledByAnotherThread(), HANDLING_WAIT_MS);
+        if (!isOver) {
             records.markUnfinished();
         }
+        return isOver;
     }
 
     /**

@@ -57,7 +57,7 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
         if (!hasNext()) {
             return false;
         }
-        lastPoll.watched(action).accept(polled.next());
+        lastPoll.watch(() -> action.accept(polled.next()));
         return true;
     }
 }

@@ -28,7 +28,7 @@ final class ConsumerWarnings {
     private final Session session;
     private final ConsumerRuntime runtime;
     private final ClientWarningRateLimiter schedule = new ClientWarningRateLimiter();
-    private java.util.function.Consumer<String> listener = LOG::warn;
+    private volatile java.util.function.Consumer<String> listener = LOG::warn;
     private long checkedNs = System.nanoTime();
 
     ConsumerWarnings(Session session, ConsumerRuntime runtime) {
@@ -53,6 +53,12 @@ final class ConsumerWarnings {
                     + " of the last poll, whose handling may have failed; call commit() when you have handled a poll,"
                     + " or use process or processBatches");
         }
+    }
+
+    /** Warns that a close has given up waiting for the thread that has polled. The closing thread calls it. */
+    void stillHandling() {
+        listener.accept("the thread that has polled is still working, so the records of its last poll may be delivered"
+                + " again; call commit() when you have handled a poll, or use process or processBatches");
     }
 
     /** Issues the warnings that are due. {@code group} is null for a consumer without a group. */

@@ -116,19 +116,17 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
         isConfirmed = true;
     }
 
-    /** Returns an action that notes whether the given one is running, and whether it has thrown. */
-    java.util.function.Consumer<T> watched(java.util.function.Consumer<? super T> action) {
-        return item -> {
-            runningActions.incrementAndGet();
-            try {
-                action.accept(item);
-            } catch (Throwable e) {
-                markUnfinished();
-                throw e;
-            } finally {
-                runningActions.decrementAndGet();
-            }
-        };
+    /** Runs the application's handling of some records. Notes that it is running, and whether it has thrown. */
+    void watch(Runnable handling) {
+        runningActions.incrementAndGet();
+        try {
+            handling.run();
+        } catch (Throwable e) {
+            markUnfinished();
+            throw e;
+        } finally {
+            runningActions.decrementAndGet();
+        }
     }
 
     private int firstUnseen() {
@@ -194,12 +192,13 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     @Override
     public void forEach(java.util.function.Consumer<? super T> action) {
-        java.util.function.Consumer<T> watched = watched(action);
-        for (T item : this) {
-            isInForEach = true;
-            watched.accept(item);
-            isInForEach = false;
-        }
+        watch(() -> {
+            for (T item : this) {
+                isInForEach = true;
+                action.accept(item);
+                isInForEach = false;
+            }
+        });
     }
 
     @Override
@@ -250,12 +249,12 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
         @Override
         public boolean tryAdvance(java.util.function.Consumer<? super T> action) {
-            return source.tryAdvance(watched(action));
+            return source.tryAdvance(item -> watch(() -> action.accept(item)));
         }
 
         @Override
         public void forEachRemaining(java.util.function.Consumer<? super T> action) {
-            source.forEachRemaining(watched(action));
+            watch(() -> source.forEachRemaining(action));
         }
 
         @Override

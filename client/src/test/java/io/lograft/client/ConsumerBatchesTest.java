@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -221,6 +222,31 @@ class ConsumerBatchesTest {
         consumer.close();
         first.join();
         assertThat(fake.records(new TopicPartition("invoices", 0))).hasSize(20);
+    }
+
+    @Test
+    void aListThatOutlastsThePollIntervalComesAgainInShorterLists() {
+        Consumer slow = cluster.consumer(
+                "billing",
+                ConsumerOptions.builder()
+                        .maxPollInterval(Duration.ofMillis(1_500))
+                        .build());
+        List<List<Long>> lists = new ArrayList<>();
+
+        slow.subscribe("orders").processBatches(10, records -> {
+            lists.add(records.stream().map(ConsumerRecord::offset).toList());
+            while (lists.size() == 1 && fake.groups.memberCount() > 0) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            if (lists.size() > 1 && records.get(records.size() - 1).offset() == 9) {
+                slow.close();
+            }
+        });
+
+        assertThat(lists.get(0)).hasSize(10);
+        assertThat(lists.get(1)).hasSizeLessThanOrEqualTo(5);
+        assertThat(lists.stream().skip(1).flatMap(List::stream)).containsExactlyElementsOf(lists.get(0));
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(10);
     }
 
     @Test

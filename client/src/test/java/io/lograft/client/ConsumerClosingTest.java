@@ -10,6 +10,8 @@ import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsumerClosingTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Duration SHORT = Duration.ofMillis(20);
+    private static final String STILL_WORKING = "the thread that has polled is still working";
 
     private final FakeCluster fake = new FakeCluster(1);
     private final Lograft cluster = Lograft.connect(fake.bootstrap());
@@ -90,7 +93,7 @@ class ConsumerClosingTest {
 
         closeInAnotherThread(way);
 
-        assertCommitted(0);
+        assertCommitted(0, STILL_WORKING);
     }
 
     @Test
@@ -100,7 +103,7 @@ class ConsumerClosingTest {
 
         closeInAnotherThread("the consumer");
 
-        assertCommitted(0);
+        assertCommitted(0, STILL_WORKING);
     }
 
     @Test
@@ -111,7 +114,7 @@ class ConsumerClosingTest {
             }
         }
 
-        assertCommitted(4);
+        assertCommitted(4, STILL_WORKING);
     }
 
     @Test
@@ -127,6 +130,43 @@ class ConsumerClosingTest {
         closer.join();
 
         assertCommitted(10);
+    }
+
+    /** A shutdown hook ends a poll loop, whose try-with-resources then closes the consumer too. */
+    @Test
+    void aCloseWaitsForAnotherThreadsCloseToCommit() throws InterruptedException {
+        Thread hook = new Thread(cluster::close);
+        consumer.subscribe(List.of("orders"), new RebalanceListener() {
+            @Override
+            public void onRevoked(Set<TopicPartition> partitions) {
+                hook.start();
+                try {
+                    hook.join(1_500);
+                } catch (InterruptedException e) {
+                    throw new AssertionError(e);
+                }
+                consumer.commit(Map.of(ORDERS, OffsetAndMetadata.of(7)));
+            }
+        });
+        copyOfFirstPoll();
+        consumer.commit();
+
+        consumer.close();
+        hook.join();
+
+        assertCommitted(7);
+    }
+
+    @Test
+    void givingUpAssignedPartitionsCommitsNothingAndDoesNotWarn() {
+        consumer.unsubscribe();
+        consumer.assign(ORDERS);
+        copyOfFirstPoll();
+
+        consumer.unsubscribe();
+
+        assertThat(fake.groups.commits()).isEmpty();
+        assertThat(warnings).isEmpty();
     }
 
     @Test

@@ -137,6 +137,8 @@ public final class SdkLoadDriver implements BenchClientAdapter {
 
             @Override
             public void close() {
+                // No reader continues this group, so it does not matter that its last poll is not confirmed.
+                consumer.onWarning(unconfirmed -> {});
                 consumer.close();
             }
         };
