@@ -171,11 +171,56 @@ class ApplicationsGuideDatabaseTest {
                     .contains("the database has gone back: the topic has sequence " + lastSequence());
         }
         assertThat(sql("SELECT count(*) FROM outbox")).containsExactly("590");
-        sql(remedy("UPDATE outbox_counter").replace("SEQUENCE", Long.toString(lastSequence())));
+        acceptThatTheDatabaseHasGoneBack();
         start(language, OUTBOX);
         awaitEmptyOutbox();
 
-        assertThat(written()).isEqualTo(rows(1, 600));
+        List<String> expected = new ArrayList<>(rows(1, 20));
+        expected.addAll(rows(1, 10));
+        expected.addAll(rows(21, 600));
+        assertThat(written()).isEqualTo(expected);
+    }
+
+    /** After a failover, the former primary's relay sends a higher number before this database's rows are sent. */
+    @Test
+    void rowsThatAnotherDatabasesRelayHasPassedAreSentAfterTheRemedy() throws Exception {
+        insert(1, 10);
+        sql("CALL number_outbox(0)");
+        long higher = Long.parseLong(sql("SELECT max(seq) + 1000 FROM outbox").getFirst());
+        try (NamedProducer former = cluster.namedProducer("outbox")) {
+            former.send(ProducerRecord.of("orders", "row 0").withPartition(0), higher)
+                    .join();
+        }
+
+        assertThat(start("python", OUTBOX).awaitFailure()).contains("the database has gone back");
+        acceptThatTheDatabaseHasGoneBack();
+        Running relay = start("python", OUTBOX);
+        await("the relay is done", () -> isOutboxEmpty() || !relay.process().isAlive());
+
+        assertThat(written()).isEqualTo(rows(0, 10));
+    }
+
+    /** The former relay was stopped after it had numbered ten rows, and sent five of them. */
+    @Test
+    void theOutboxOfAnEarlierVersionContinues() throws Exception {
+        sql("DROP TABLE outbox, outbox_counter");
+        sql("CREATE TABLE outbox (id BIGINT PRIMARY KEY, payload TEXT NOT NULL, seq BIGINT)");
+        sql("CREATE SEQUENCE outbox_seq");
+        insert(1, 20);
+        sql("UPDATE outbox SET seq = id WHERE id <= 10; SELECT setval('outbox_seq', 10)");
+        try (NamedProducer former = cluster.namedProducer("outbox")) {
+            for (int id = 1; id <= 5; id++) {
+                former.send(ProducerRecord.of("orders", "row " + id).withPartition(0), id)
+                        .join();
+            }
+        }
+
+        sql(PageProgram.after("### Upgrade an outbox", GuidePrograms.PAGE, "sql")
+                .source());
+        start("python", OUTBOX);
+        awaitEmptyOutbox();
+
+        assertThat(written()).isEqualTo(rows(1, 20));
     }
 
     /** The former relay's records arrive after the new one has checked the topic and numbered its rows. */
@@ -214,7 +259,7 @@ class ApplicationsGuideDatabaseTest {
         sql(remedy("UPDATE outbox SET added"));
         start(language, OUTBOX);
         awaitEmptyOutbox();
-        sql("INSERT INTO outbox VALUES (11, 'row 11', now() - INTERVAL '1 day')");
+        sql("INSERT INTO outbox (id, payload, added) VALUES (11, 'row 11', now() - INTERVAL '1 day')");
         awaitEmptyOutbox();
 
         assertThat(written()).isEqualTo(rows(1, 11));
@@ -307,9 +352,13 @@ class ApplicationsGuideDatabaseTest {
         return programs.getLast();
     }
 
-    /** Returns the statement that the page's table of errors prints. */
-    private static String remedy(String start) throws Exception {
-        return Pattern.compile("`(" + start + "[^`]*)` ?[,|]")
+    private void acceptThatTheDatabaseHasGoneBack() throws Exception {
+        sql(remedy("UPDATE outbox_counter").replace("SEQUENCE", Long.toString(lastSequence())));
+    }
+
+    /** Returns the statements with these words that the page's table of errors prints. */
+    private static String remedy(String words) throws Exception {
+        return Pattern.compile("\\| `([^`]*" + words + "[^`]*)` ?[,|]")
                 .matcher(Files.readString(Shell.ROOT.resolve(GuidePrograms.PAGE)))
                 .results()
                 .map(found -> found.group(1))
