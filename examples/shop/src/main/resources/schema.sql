@@ -4,14 +4,16 @@ CREATE TABLE IF NOT EXISTS orders (
     cents    BIGINT NOT NULL
 );
 
--- The records that wait to be sent. Only the relay sets seq, and takes its values from outbox_seq.
+-- The records that wait to be sent. Their size is limited, because later rows would pass one that the topic refuses.
 CREATE TABLE IF NOT EXISTS outbox (
     id           BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-    record_key   VARCHAR NOT NULL,
-    record_value VARCHAR NOT NULL,
-    seq          BIGINT
+    record_key   VARCHAR(1000) NOT NULL,
+    record_value VARCHAR(100000) NOT NULL,
+    seq          BIGINT,
+    added        TIMESTAMP WITH TIME ZONE DEFAULT CURRENT_TIMESTAMP NOT NULL
 );
-CREATE SEQUENCE IF NOT EXISTS outbox_seq;
+-- The highest seq that a relay has given to a row.
+CREATE TABLE IF NOT EXISTS outbox_counter AS SELECT CAST(0 AS BIGINT) AS last_seq;
 
 CREATE TABLE IF NOT EXISTS bookings (
     order_id BIGINT PRIMARY KEY,

@@ -7,6 +7,7 @@ import io.lograft.client.NewTopic;
 public final class Shop {
     static final String ORDERS = "shop-orders";
     static final String INVOICES = "shop-invoices";
+    static final int PARTITIONS = 3;
 
     private Shop() {}
 
@@ -29,8 +30,8 @@ public final class Shop {
     static Lograft connect() {
         Lograft cluster = Lograft.connect(
                 System.getenv().getOrDefault("LOGRAFT_BOOTSTRAP", "localhost:7400,localhost:7410,localhost:7420"));
-        cluster.admin().createTopicIfAbsent(NewTopic.of(ORDERS).withPartitions(3));
-        cluster.admin().createTopicIfAbsent(NewTopic.of(INVOICES).withPartitions(3));
+        cluster.admin().createTopicIfAbsent(NewTopic.of(ORDERS).withPartitions(PARTITIONS));
+        cluster.admin().createTopicIfAbsent(NewTopic.of(INVOICES).withPartitions(PARTITIONS));
         return cluster;
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 /** The parts of a built shop, as processes. Closing it kills those that still run. */
 final class ShopProcesses implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
+    private static final Duration REFUSAL_MAX = Duration.ofMinutes(1);
     private static final int STATUS_AFTER_SIGTERM = 143;
 
     private final Path project;
@@ -66,6 +67,13 @@ final class ShopProcesses implements AutoCloseable {
 
     void start(String part) throws IOException {
         launch(part, "java -jar target/shop.jar " + part);
+    }
+
+    /** Runs a part that must end with an error, and returns what it has printed. */
+    String failureOf(String part) throws IOException, InterruptedException {
+        Shell.Result result = shell.run(REFUSAL_MAX, "bash", "-c", "exec java -jar target/shop.jar " + part);
+        assertThat(result.status()).as("the exit status of %s", part).isNotZero();
+        return result.out() + result.err();
     }
 
     private void launch(String part, String command) throws IOException {

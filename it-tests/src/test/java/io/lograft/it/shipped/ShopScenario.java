@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.PrintedBlock;
+import io.lograft.it.fixtures.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs {@code examples/shop} as its README does, and then stops and kills its parts while orders come in. */
 final class ShopScenario {
@@ -100,6 +105,66 @@ final class ShopScenario {
                     .isNotEmpty();
             shop.start("relay");
         });
+    }
+
+    /** Lets a second relay run beside the first one, as in a rolling deployment. */
+    void runTwoRelays() throws Exception {
+        whileOrdersComeIn(() -> {
+            shop.start("relay second");
+            for (int i = 0; i < 10; i++) {
+                awaitNewOrdersFinished();
+            }
+            shop.stop("relay second");
+        });
+    }
+
+    /** Sets the outbox's counter back, as a restore does. The relay must refuse until the README's statements have run. */
+    void setTheDatabaseBack() throws Exception {
+        shop.stop("relay");
+        execute("UPDATE outbox_counter SET last_seq = last_seq - 1");
+        placeAnOrder(600);
+
+        Matcher refusal = Pattern.compile("the database has gone back: the topic has sequence (\\d+)")
+                .matcher(shop.failureOf("relay"));
+
+        assertThat(refusal.find()).isTrue();
+        execute(remedy("UPDATE outbox_counter").replace("SEQUENCE", refusal.group(1)));
+        shop.start("relay");
+        ledger.assertNothingIsLostOrBilledTwice();
+    }
+
+    /** Lets a row wait for a day, for a partition that does not know the relay. No customer has the partition of "c". */
+    void leaveARowForADay() throws Exception {
+        shop.stop("relay");
+        placeAnOrder(700);
+        execute("UPDATE outbox SET record_key = 'c', added = CURRENT_TIMESTAMP - INTERVAL '1' DAY");
+
+        assertThat(shop.failureOf("relay")).contains("the brokers may have forgotten");
+
+        execute(remedy("UPDATE outbox SET added"));
+        shop.start("relay");
+        ledger.assertNothingIsLostOrBilledTwice();
+    }
+
+    private void placeAnOrder(int cents) throws Exception {
+        execute("INSERT INTO orders (customer, cents) VALUES ('ann@example.com', " + cents + ")");
+        execute("INSERT INTO outbox (record_key, record_value)"
+                + " SELECT customer, CONCAT_WS(',', id, customer, cents) FROM orders WHERE cents = " + cents);
+    }
+
+    private void execute(String statements) throws Exception {
+        try (Connection db = shop.connectToTheDatabase();
+                Statement sql = db.createStatement()) {
+            sql.execute(statements);
+        }
+    }
+
+    /** Returns the statements with these words that the README's table of errors prints. */
+    private static String remedy(String words) throws IOException {
+        Matcher found = Pattern.compile("\\| `([^`]*" + words + "[^`]*)`")
+                .matcher(Files.readString(Shell.ROOT.resolve(README)));
+        assertThat(found.find()).as("the README prints %s", words).isTrue();
+        return found.group(1);
     }
 
     /** Locks a numbered row, so that the event finds the relay between its sends and its delete. */

@@ -15,11 +15,14 @@ class ShopTest {
     final SharedCluster cluster = new SharedCluster(1);
 
     @Test
-    void billsEachOrderOnceThroughStopsALateCommitAndAKilledRelay(@TempDir Path directory) throws Exception {
+    void billsEachOrderOnceThroughStopsAndFaultsOfTheRelay(@TempDir Path directory) throws Exception {
         ShopScenario.run(directory, cluster.bootstrap(), shop -> {
             shop.stopEachPart();
             shop.commitAnOrderLate();
             shop.killTheRelayBeforeItDeletes();
+            shop.runTwoRelays();
+            shop.setTheDatabaseBack();
+            shop.leaveARowForADay();
         });
     }
 }
