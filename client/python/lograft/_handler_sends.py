@@ -5,10 +5,10 @@ import time
 from collections import deque
 from contextvars import ContextVar
 
-from ._errors import LograftError
 from ._queued import Queued
 
 _REPORT_TICK = 0.001
+_CHECKED_COUNT_MIN = 1024
 
 
 class HandlerSends:
@@ -16,14 +16,22 @@ class HandlerSends:
 
     def __init__(self) -> None:
         self.records: deque[Queued] = deque()
+        self._checked_count = _CHECKED_COUNT_MIN
 
     def add(self, record: Queued) -> None:
         self.records.append(record)
-        if len(self.records) % 1024 == 0:  # One handler may publish more than the memory holds.
-            self._forget_successes()
+        if len(self.records) >= self._checked_count:  # One handler may publish more than the memory holds.
+            self.excuse_seen_failures()
+            self._checked_count = 2 * len(self.records) + _CHECKED_COUNT_MIN
+
+    def excuse_seen_failures(self) -> None:
+        """For the end of the handler. A later look at a failure does not help its record."""
+        for record in list(self.records):
+            record.is_excused |= record.has_failed() and record.is_seen
+        self._forget_successes()
 
     def wait(self, timeout: float = math.inf) -> bool:
-        """Returns True once all are written, or False after the timeout. Raises a failure that the application has not seen.
+        """Returns True once all are written, or False after the timeout. Raises a failure that is not excused.
 
         Each record has an outcome within the publisher's timeout.
         """
@@ -31,7 +39,7 @@ class HandlerSends:
         self._forget_successes()
         while self.records:
             first, seconds = self.records[0], deadline - time.monotonic()
-            if first.is_reported and not first.is_observed:
+            if first.is_reported and not first.is_excused:
                 raise first.outcome
             if seconds <= 0:
                 return False
@@ -47,7 +55,7 @@ class HandlerSends:
 
 
 def _is_harmless(record: Queued) -> bool:
-    return record.is_observed or (record.done() and not isinstance(record.outcome, LograftError))
+    return record.is_excused or (record.done() and not record.has_failed())
 
 
 class SendTracker:
@@ -66,6 +74,14 @@ class SendTracker:
     def join(self) -> None:
         if self not in TRACKERS.get():
             TRACKERS.set((*(each for each in TRACKERS.get() if not each._is_finished), self))
+
+    def take(self) -> HandlerSends | None:
+        """For the end of a handler."""
+        sends = self.sends
+        if sends:
+            self.sends = None
+            sends.excuse_seen_failures()
+        return sends
 
     def finish(self) -> None:
         self.is_open, self.sends, self._is_finished = False, None, True
@@ -87,4 +103,4 @@ def observe_failures() -> None:
     """For a flush that raises a failure. The handler that has called it then knows that its records may have failed."""
     for tracker in TRACKERS.get():
         for record in list(tracker.sends.records) if tracker.sends else ():
-            record.is_observed |= record.is_reported
+            record.is_excused |= record.is_reported

@@ -106,7 +106,7 @@ class Handling:
         tracker.is_open = True
         try:
             self.call(delivery)
-            sends = tracker.sends
+            sends = tracker.take()
         finally:
             tracker.finish()
         if sends:
@@ -117,7 +117,9 @@ class Handling:
 
         async def run() -> None:
             try:
-                ended.set_result(await work)
+                result = await work
+                await let_tasks_begin()
+                ended.set_result(result)
             except BaseException as error:  # SystemExit would end the loop, and the other handlers with it.
                 ended.set_exception(error)
 
@@ -132,6 +134,17 @@ class Handling:
                 self._thread.start()
         asyncio.run_coroutine_threadsafe(run(), self._started.result()[0]).result()
         return ended
+
+
+def may_tasks_wait() -> bool:
+    """False if the running event loop is known to have nothing else to do. A needless round costs more than a record."""
+    return bool(getattr(asyncio.get_running_loop(), "_ready", True))
+
+
+async def let_tasks_begin() -> None:
+    """For the end of a handler, so that the sends of the tasks that it has created count as its own."""
+    if may_tasks_wait():
+        await asyncio.sleep(0)
 
 
 def _pause_ms(after: object) -> int | None:

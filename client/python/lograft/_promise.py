@@ -73,7 +73,10 @@ class Promise(concurrent.futures.Future[_T]):
         return self.outcome if isinstance(self.outcome, BaseException) else None
 
     def add_done_callback(self, fn: Callable[[concurrent.futures.Future[_T]], object]) -> None:
-        watcher = functools.partial(fn, self)
+        self.watch(functools.partial(fn, self))
+
+    def watch(self, watcher: Callable[[], object]) -> None:
+        """Calls the function once the future is done."""
         self._watchers().append(watcher)
         if self.done() and self._remove(watcher):
             try:
@@ -106,6 +109,13 @@ class Promise(concurrent.futures.Future[_T]):
             return True
         return False
 
+    def _get_snapshot(self) -> tuple[bool, bool, _T | None, BaseException | None]:
+        """From Python 3.15 on, asyncio asks this way whether a future is done or cancelled, and for its outcome."""
+        if not self.done():
+            return False, False, None, None
+        error = self.exception()
+        return True, False, None if error else self._value(), error
+
     @property
     def _condition(self) -> threading.Condition:  # type: ignore[override]
         """Gives `concurrent.futures.wait` and `as_completed` the standard state, of which they use this part first."""
@@ -114,7 +124,7 @@ class Promise(concurrent.futures.Future[_T]):
             state.setdefault("condition", threading.Condition())
             state.setdefault("_waiters", [])
             state.setdefault("_state", "RUNNING")
-            self.add_done_callback(lambda _: self._finish_standard_state(state["condition"]))
+            self.watch(lambda: self._finish_standard_state(state["condition"]))
             state["is_standard"] = True
         condition: threading.Condition = state["condition"]
         return condition

@@ -101,11 +101,15 @@ class Publisher:
         record = Queued(topic, partition, key, encoded, self.current_sender(), sequence or 0)
         self._room_bytes -= size
         self._has_new_records = True
-        self._inbox.append(record)
-        if sequence is not None:
-            self._last_sequence = sequence
-        if self._is_asleep:
+        try:
+            self._inbox.append(record)
+            if sequence is not None:
+                self._last_sequence = sequence
+            if self._is_asleep:
+                self._wake()
+        except BaseException:
             self._wake()
+            raise
         if self._has_ended and not record.done():
             raise self._closed_error()
         if TRACKERS.get():

@@ -1,5 +1,11 @@
 """A record from the call that publishes it to its outcome."""
 
+import asyncio
+import threading
+from collections.abc import Callable
+from concurrent.futures import Future
+from typing import Any
+
 from ._errors import LograftError
 from ._promise import Promise
 from ._records import Published
@@ -15,8 +21,10 @@ class Queued(Promise[Published]):
     """When the publisher's thread has taken it."""
     is_reported = False
     """True once it has failed, and its callbacks have run."""
-    is_observed = False
-    """True once the application has been given its failure."""
+    is_excused = False
+    """True once its handler or a callback has dealt with its failure."""
+    raised_in: "asyncio.Task[Any] | None" = None
+    """The task that has got its failure."""
 
     def __init__(
         self, topic: str, partition: int | None, key: bytes | None, encoded: bytes, sender: object, number: int = 0
@@ -29,15 +37,44 @@ class Queued(Promise[Published]):
         self.sender = sender
         self.number = number
 
+    @property
+    def is_seen(self) -> bool:
+        """True if the application has got the failure. A task that has died of it unnoticed does not count."""
+        return bool(self._seen_by()) and not getattr(self.raised_in, "_log_traceback", False)
+
     def exception(self, timeout: float | None = None) -> BaseException | None:
         error = super().exception(timeout)
         if error is not None:
-            self.is_observed = True
+            self._seen_by().add(threading.get_ident())
         return error
+
+    def add_done_callback(self, fn: Callable[[Future[Published]], object]) -> None:
+        """A callback deals with a failure if it looks at it and returns."""
+
+        def call() -> None:
+            if not self.has_failed():
+                fn(self)
+                return
+            thread = threading.get_ident()
+            try:
+                fn(self)
+            except BaseException:
+                self._seen_by().discard(thread)
+                raise
+            self.is_excused |= thread in self._seen_by()
+
+        self.watch(call)
+
+    def has_failed(self) -> bool:
+        return isinstance(self.outcome, LograftError)
+
+    def _seen_by(self) -> set[int]:
+        threads: set[int] = vars(self).setdefault("threads", set())
+        return threads
 
     def notify(self) -> None:
         super().notify()
-        self.is_reported = isinstance(self.outcome, LograftError)
+        self.is_reported = self.has_failed()
 
     def forget_content(self) -> None:
         """A future that the application keeps must not keep the record."""

@@ -109,6 +109,8 @@ def frame_head(topic: str, partition: int | None, size: int) -> bytes:
 @functools.lru_cache(maxsize=4096, typed=True)
 def encode_place(topic: str, partition: int | None) -> bytes:
     """Raises TypeError or ValueError for what a request cannot carry."""
+    if not isinstance(topic, str):
+        raise TypeError(f"a topic is a str, not {type(topic).__name__}")
     return log.PublishOneRequest(topic=topic, partition=partition).SerializeToString()
 
 

@@ -3,6 +3,7 @@
 import contextlib
 import math
 import operator
+import sys
 import threading
 import time
 import uuid
@@ -15,7 +16,7 @@ from ._connection import LOG, PROBE_TIMEOUT, Connection, Link, Retries
 from ._credit import GrowingCredit
 from ._errors import LograftError
 from ._handler_sends import SendTracker
-from ._handling import Handling
+from ._handling import CALLED_BY, Handling
 from ._reading import FENCED, MISSING, NO_CALLBACKS, TICK, Callbacks, Reading, to_positions
 from ._records import Message, Partition, Record, epoch_ms
 from ._shield import shielded
@@ -219,6 +220,8 @@ class Subscription:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
         stream, owner = self._stream, self._owner
+        if sys.is_finalizing():
+            return  # A loop that was left is being collected, and no other thread runs any more.
         if self._is_inside or (owner and owner.is_alive() and owner is not threading.current_thread()):
             return
         self._sends.finish()
@@ -252,7 +255,7 @@ class Subscription:
     def _is_caller(self) -> bool:
         """True if a callback or a signal handler has interrupted this thread's reading, and so cannot wait for its end."""
         if not self._is_owner():
-            return False
+            return self._is_inside and CALLED_BY.get() is self  # An async handler runs on a thread of its own.
         return self._is_inside or ((self._is_looping or bool(self._current)) and _process.is_in_signal_handler())
 
     def _is_busy(self) -> bool:
@@ -317,8 +320,12 @@ class Subscription:
                 with self.trace(records[0]) if max_records is None else contextlib.nullcontext():
                     handling.call(records[0] if max_records is None else list(records))
 
-        with contextlib.closing(handling):
+        called_by = CALLED_BY.set(self)
+        try:
             self._run_loop(loop)
+        finally:
+            CALLED_BY.reset(called_by)
+            handling.close()
 
     def _inside(self, call: Callable[[], _T]) -> _T:
         """A `finally` would leave the mark behind if its own first step were interrupted."""
@@ -399,8 +406,7 @@ class Subscription:
         self._current = []
 
     def _hold_for_sends(self) -> None:
-        if sends := self._sends.sends:
-            self._sends.sends = None
+        if sends := self._sends.take():
             self._reading.handled.hold(sends)
 
     def _raise_send_failure(self) -> None:

@@ -53,7 +53,7 @@ def publish_traced(publisher: Publisher, message: Message, sequence: int | None 
     except BaseException as error:
         send.failed(error)
         raise
-    future.add_done_callback(lambda _: _end(send, future))
+    future.watch(lambda: _end(send, future))
     return future
 
 

@@ -23,11 +23,13 @@ import weakref
 from collections import deque
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Iterable
 from concurrent.futures import Future
-from typing import Any, Concatenate, ParamSpec, TypeVar, overload
+from typing import Any, Concatenate, ParamSpec, TypeVar, cast, overload
 
 from . import _admin, _cluster, _named_producer, _process, _subscription, _worker
-from ._handling import CALLED_BY, Delivery, UnusableHandler, check_handler
+from ._handling import CALLED_BY, Delivery, UnusableHandler, check_handler, let_tasks_begin, may_tasks_wait
+from ._promise import Promise
 from ._publisher import Publisher
+from ._queued import Queued
 from ._reading import Callback
 from ._records import Message, Partition, Published, Record
 from ._thread_pool import ThreadPool, run_into
@@ -111,11 +113,24 @@ class Admin:
 class _Acknowledgement:
     """Involves the event loop only if it is awaited, which most records of a fast producer never are."""
 
-    def __init__(self, future: "Future[Published]") -> None:
-        self._future = future
+    def __init__(self, record: Queued) -> None:
+        self._record = record
 
     def __await__(self) -> Generator[Any, None, Published]:
-        return asyncio.wrap_future(self._future).__await__()
+        yield from _done(self._record).__await__()
+        if self._record.has_failed():
+            self._record.raised_in = asyncio.current_task()
+        return self._record.result()
+
+
+async def _done(promise: Promise[Any]) -> None:
+    """Waits without a look at the outcome."""
+    signal: Future[None] = Future()
+    promise.watch(lambda: run_into(signal, lambda: None))
+    try:
+        await asyncio.wrap_future(signal)
+    finally:
+        promise.cancel()
 
 
 def _sending(
@@ -130,8 +145,8 @@ def _sending(
         publisher = self._blocking._publisher
         async with self._turn:
             while not publisher.has_room():
-                await asyncio.wrap_future(publisher.room())
-            return _Acknowledgement(publish(self._blocking, *arguments, **options))
+                await _done(publisher.room())
+            return _Acknowledgement(cast(Queued, publish(self._blocking, *arguments, **options)))
 
     return send
 
@@ -193,7 +208,7 @@ class _Producer:
 
 async def _flush(publisher: Publisher, timeout: float | None, sender: object) -> None:
     try:
-        await asyncio.wait_for(asyncio.wrap_future(publisher.flushed()), timeout)
+        await asyncio.wait_for(_done(publisher.flushed()), timeout)
     except asyncio.TimeoutError:
         publisher.raise_if_waiting()
     publisher.raise_failure(sender)
@@ -214,7 +229,7 @@ class NamedProducer(_Producer):
     async def close(self, timeout: float | None = None) -> None:
         """As :meth:`lograft.NamedProducer.close`."""
         if not self._blocking._connection.is_inherited:
-            await asyncio.wrap_future(self._blocking._publisher.closed(math.inf if timeout is None else timeout))
+            await _done(self._blocking._publisher.closed(math.inf if timeout is None else timeout))
             self._blocking._publisher.raise_failure(_current_sender())
 
 
@@ -293,7 +308,7 @@ class Cluster(_Producer):
                 await asyncio.wait_for(closing, None if seconds == math.inf else seconds + 1)
         finally:
             closed = [each.closed(deadline - time.monotonic()) for each in self._blocking._publishers()]
-        await asyncio.gather(*(asyncio.wrap_future(each) for each in closed))
+        await asyncio.gather(*(_done(each) for each in closed))
 
 
 def _on_own_thread(method: Callable[Concatenate[Any, _P], _T]) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, _T]]:
@@ -376,6 +391,7 @@ class Subscription:
         return self._poll(timeout, max_records)
 
     async def _poll(self, timeout: float, max_records: int) -> list[Record]:
+        await let_tasks_begin()
         if self._closing is not None:
             if self._is_end_polled:
                 raise ValueError(_subscription.POLLED_AFTER_END)
@@ -412,6 +428,7 @@ class Subscription:
 
     async def commit(self) -> None:
         """As :meth:`lograft.Subscription.commit`."""
+        await let_tasks_begin()
         if self._closing is None or self._nested_calls is not None:
             return await self._call_soon(self._blocking.commit)
         await self.close()
@@ -461,7 +478,11 @@ class Subscription:
             batches = blocking.batches(max_records)
             none: list[Record] = []
             try:
-                while self._closing is None:
+                while True:
+                    if may_tasks_wait():
+                        await let_tasks_begin()
+                    if self._closing is not None:
+                        break
                     self._task = asyncio.current_task()
                     # A change of threads costs ten times as much as the rest of reading a record.
                     if max_records == 1 and time.monotonic() < turn_ends and not self._open_calls and blocking._next_buffered():
@@ -588,4 +609,5 @@ async def _handled(result: object) -> None:
 async def _finished(result: object) -> object:
     while inspect.isawaitable(result) or isinstance(result, Future):
         result = await (asyncio.wrap_future(result) if isinstance(result, Future) else result)
+    await let_tasks_begin()
     return result

@@ -96,6 +96,14 @@ class EndingTest(unittest.IsolatedAsyncioTestCase):
         """
         self.assertEqual(output_of(program), "")
 
+    def test_a_loop_that_was_left_does_not_keep_the_process(self):
+        program = """if True:
+            from fake_broker import FakeBroker
+            lists = FakeBroker().connect().subscribe("orders", group="billing").batches(2)
+            next(lists)
+        """
+        self.assertEqual(output_of(program), "")
+
     def test_an_exit_hook_can_stop_a_worker_and_wait_for_it(self):
         program = """if True:
             import atexit
@@ -111,7 +119,7 @@ class EndingTest(unittest.IsolatedAsyncioTestCase):
 
 def output_of(program):
     command = [sys.executable, "-B", "-c", program]
-    return subprocess.check_output(command, cwd=os.path.dirname(__file__), stderr=subprocess.STDOUT, text=True)
+    return subprocess.check_output(command, cwd=os.path.dirname(__file__), stderr=subprocess.STDOUT, text=True, timeout=120)
 
 
 def worker():

@@ -73,6 +73,40 @@ class HandlerSendsTest(unittest.IsolatedAsyncioTestCase):
                 look(self.cluster.publish("results", result_of(record)))
             self.assertEqual(self.broker.committed, 6)
 
+    def test_a_late_look_or_a_callback_that_raises_does_not_excuse_a_failure(self):
+        def look_later(record):
+            sent.append(self.cluster.publish("results", result_of(record)))
+            if record.offset == 5:
+                self.broker.may_write.set()
+                sent[3].exception()
+
+        def crash(record):
+            self.cluster.publish("results", result_of(record)).add_done_callback(lambda done: done.result())
+            self.broker.may_write.set()
+
+        for handle in look_later, crash:
+            orders, sent = self.subscribe(), []
+            self.broker.may_write.clear()
+            self.assertRaisesRegex(LograftError, "RECORD_TOO_LARGE", orders.process, handle)
+            self.assertEqual(self.broker.committed, 3)
+
+    async def test_the_send_of_a_task_counts_unless_the_handler_gets_its_failure(self):
+        async def forgets(record, seconds):
+            tasks.append(asyncio.create_task(cluster.publish("results", result_of(record))))
+            if seconds:
+                await asyncio.sleep(seconds)
+
+        async def gathers(record):
+            await asyncio.gather(cluster.publish("results", result_of(record)), return_exceptions=True)
+
+        for handle, committed in (lambda each: forgets(each, 0), 3), (lambda each: forgets(each, 0.02), 3), (gathers, 6):
+            cluster, tasks = aio.Cluster(self.connect()), []
+            with contextlib.suppress(LograftError):
+                async for record in cluster.subscribe("orders", group="billing", until_end=True):
+                    await handle(record)
+            await asyncio.gather(*tasks, return_exceptions=True)
+            self.assertEqual(self.broker.committed, committed)
+
     def test_the_next_record_does_not_wait_for_the_sends_but_a_commit_does(self):
         orders = self.subscribe()
         self.broker.may_write.clear()
@@ -145,8 +179,14 @@ class HandlerSendsTest(unittest.IsolatedAsyncioTestCase):
         handled = []
         self.subscribe().process(handle)
         self.assertEqual(handled, list(range(6)))
-        self.subscribe().process(lambda _: self.cluster.close())
-        self.assertEqual(self.broker.committed, 1)
+
+        async def close(_):
+            self.cluster.close(WAIT)
+
+        for closes in close, lambda _: self.cluster.close(WAIT):
+            with self.assertNoLogs("lograft", "WARNING"):
+                self.subscribe().process(closes)
+            self.assertEqual(self.broker.committed, 1)
 
     def test_a_stage_without_an_id_chooses_its_own(self):
         for _ in range(2):

@@ -179,6 +179,10 @@ class PublisherTest(unittest.TestCase):
         self.assertEqual((early.result().offset, late.result().offset), (1, 2))
         self.assertFalse(hasattr(late, "unknown"))
 
+    def test_a_topic_of_a_wrong_type_is_refused_at_once(self):
+        self.publish(ScriptedConnection(answers()), 1)
+        self.assertRaisesRegex(TypeError, "not NoneType", self.publisher.publish, None, None, None, b"")
+
     def test_records_are_encoded_as_protobuf_would(self):
         values = None, b"", "é", bytearray(127), memoryview(bytes(128)), bytes(16_384), bytes(3 << 20)
         extras = {}, {"partition": 0}, {"headers": {"a": None, "b": "c"}, "timestamp_ms": 5, "deliver_at_ms": 1e12}
