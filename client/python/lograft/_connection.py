@@ -60,17 +60,18 @@ class Link:
     An interrupt inside gRPC could make closing hang. So calls are shielded, and an interrupt closes the link.
     """
 
-    def __init__(
-        self, address: str, security: Security | None, client_id: str, use_proxy: bool, session_timeout: float, renewal: Renewal
-    ) -> None:
+    def __init__(self, connection: "Connection", address: str, security: Security | None) -> None:
         self.address = address
-        self.security = security
-        self._renewal = renewal
-        self.session_timeout = session_timeout
+        self.security = self.accepted = security
+        self.session_timeout = connection.session_timeout
+        self._connection = connection
+        self._successor: Link | None = None
+        """Makes the calls once the stream's credentials are renewed, because this link still has the first ones."""
+        self._is_closed = False
         # Pings notice a broker whose machine is gone, and count as heartbeats.
-        ping_ms = max(_PING_MS_MIN, int(heartbeat_interval(session_timeout) * 1000))
-        options = [*_OPTIONS, ("grpc.keepalive_time_ms", ping_ms), ("grpc.enable_http_proxy", int(use_proxy))]
-        self._metadata = [("lograft-client-id", client_id)]
+        ping_ms = max(_PING_MS_MIN, int(heartbeat_interval(self.session_timeout) * 1000))
+        options = [*_OPTIONS, ("grpc.keepalive_time_ms", ping_ms), ("grpc.enable_http_proxy", int(connection.use_proxy))]
+        self._metadata = [("lograft-client-id", connection.client_id)]
         if security is None:
             self._channel = grpc.insecure_channel(address, options)
         else:
@@ -103,6 +104,8 @@ class Link:
         self, method: str, request: Message, response: type[Response], timeout: float, *, relay_to: int | None = None
     ) -> Response:
         """Makes a call such as "LogService/Transact". The broker passes it on if `relay_to` is a broker's id."""
+        if self.accepted != self.security:
+            return shielded(self._current_successor).call(method, request, response, timeout, relay_to=relay_to)
         relay = "" if relay_to is None else f"relay.{relay_to}."
         unary = self._channel.unary_unary(f"/{relay}lograft.v1.{method}", _serialize, response.FromString)
         try:
@@ -124,20 +127,35 @@ class Link:
         def translated() -> Iterator[Response]:
             ticket = dict(responses.initial_metadata() or ()).get("lograft-renewal-ticket") if timeout is None else None
             if ticket:
-                self._renewal.add(ticket, self.address, self.security)
+                self._connection.renewal.add(ticket, self)
             try:
                 yield from responses
             except grpc.RpcError as error:
                 raise of_call(error, self.address) from None
             finally:
                 if ticket:
-                    self._renewal.remove(ticket)
+                    self._connection.renewal.remove(ticket)
 
         return translated()
 
     def close(self) -> None:
+        self._is_closed = True
         self._channel.close()
         _process.open_links.pop(self, None)
+        if self._successor:
+            self._successor.close()
+
+    def _current_successor(self) -> "Link":
+        """A link with a stream makes one call at a time, so none is open here."""
+        former, accepted = self._successor, self.accepted
+        if former and former.security == accepted:
+            return former
+        if former:
+            former.close()
+        self._successor = self._connection.open_with(self.address, accepted)
+        if self._is_closed:
+            self._successor.close()
+        return self._successor
 
 
 class Connection:
@@ -162,11 +180,11 @@ class Connection:
         """The cluster whose brokers were learned."""
         self._addresses = list(listed)
         """The first is the one in use."""
-        self._use_proxy = use_proxy
-        self._session_timeout = session_timeout
+        self.use_proxy = use_proxy
+        self.session_timeout = session_timeout
         self._security: Callable[[], Security | None] = lambda: with_current_token(security())
-        self._client_id = client_id
-        self._renewal = Renewal(self._security, self._renew)
+        self.client_id = client_id
+        self.renewal = Renewal(self._security, self._renew)
         self._pid = os.getpid()
 
     @property
@@ -188,7 +206,7 @@ class Connection:
     def open(self, address: str | None = None) -> Link:
         """A new link, with the credentials as they are now. The caller closes it."""
         self.check_process()
-        return self._open(address or self.address, self._security())
+        return self.open_with(address or self.address, self._security())
 
     def is_current(self, link: Link) -> bool:
         """True if a new link would go to the same broker, with the same credentials."""
@@ -196,12 +214,12 @@ class Connection:
         return link.address == self.address and link.security == self._security()
 
     def _renew(self, address: str, security: Security | None, tickets: list[str]) -> None:
-        with contextlib.closing(self._open(address, security)) as link:
+        with contextlib.closing(self.open_with(address, security)) as link:
             request = log.RenewCredentialsRequest(tickets=tickets)
             link.call("LogService/RenewCredentials", request, log.RenewCredentialsResponse, _RENEWAL_TIMEOUT)
 
-    def _open(self, address: str, security: Security | None) -> Link:
-        link = Link(address, security, self._client_id, self._use_proxy, self._session_timeout, self._renewal)
+    def open_with(self, address: str, security: Security | None) -> Link:
+        link = Link(self, address, security)
         if self.cluster_id and link.address not in self.listed:
             # Another cluster may have taken the address since it was learned.
             link.require_cluster(self.cluster_id)

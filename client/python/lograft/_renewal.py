@@ -5,12 +5,19 @@ import threading
 import time
 from collections import defaultdict
 from collections.abc import Callable
+from typing import Protocol
 
 from ._errors import LograftError
 from ._security import Security
 
 _LOG = logging.getLogger("lograft")
 _CHECK_SECONDS = 1.0
+
+
+class RenewedLink(Protocol):
+    address: str
+    accepted: Security | None
+    """The credentials that the broker has accepted last for the link's stream."""
 
 
 class Renewal:
@@ -21,14 +28,14 @@ class Renewal:
         self._current = current
         self._renew = renew
         self._lock = threading.Lock()
-        self._streams: dict[str, tuple[str, Security | None]] = {}
-        """The broker of each stream, and the credentials that it has accepted last, by the stream's ticket."""
+        self._streams: dict[str, RenewedLink] = {}
+        """By their tickets."""
         self._is_running = False
         self._has_warned = False
 
-    def add(self, ticket: str, address: str, security: Security | None) -> None:
+    def add(self, ticket: str, link: RenewedLink) -> None:
         with self._lock:
-            self._streams[ticket] = address, security
+            self._streams[ticket] = link
             if not self._is_running:
                 threading.Thread(target=self._run, name="lograft-renew", daemon=True).start()
                 self._is_running = True
@@ -55,24 +62,21 @@ class Renewal:
         except LograftError as error:
             failure = error
         else:
-            for address, tickets in self._outdated(security).items():
+            for address, links in self._outdated(security).items():
                 try:
-                    self._renew(address, security, tickets)
-                    self._note(address, security, tickets)
+                    self._renew(address, security, list(links))
+                    for link in links.values():
+                        link.accepted = security
                 except LograftError as error:
                     failure = error
         if failure and not self._has_warned:
             _LOG.warning("the renewal of the open streams' credentials is retried: %s", failure)
         self._has_warned = failure is not None
 
-    def _outdated(self, security: Security | None) -> dict[str, list[str]]:
-        tickets = defaultdict(list)
+    def _outdated(self, security: Security | None) -> dict[str, dict[str, RenewedLink]]:
+        by_address: dict[str, dict[str, RenewedLink]] = defaultdict(dict)
         with self._lock:
-            for ticket, (address, accepted) in self._streams.items():
-                if accepted != security:
-                    tickets[address].append(ticket)
-        return tickets
-
-    def _note(self, address: str, security: Security | None, tickets: list[str]) -> None:
-        with self._lock:
-            self._streams.update((each, (address, security)) for each in tickets if each in self._streams)
+            for ticket, link in self._streams.items():
+                if link.accepted != security:
+                    by_address[link.address][ticket] = link
+        return by_address

@@ -4,6 +4,7 @@ from unittest import mock
 import fakes  # noqa: F401  It silences the warnings.
 
 from lograft import LograftError, Security
+from lograft._connection import Connection
 from lograft._renewal import Renewal
 from lograft._security import with_current_token
 
@@ -14,7 +15,7 @@ class RenewalTest(unittest.TestCase):
         self.renewal = Renewal(lambda: with_current_token(Security(token=self.token)), self.renew)
         with mock.patch("threading.Thread"):
             for ticket, address in ("a", "one:7400"), ("b", "one:7400"), ("c", "two:7400"):
-                self.renewal.add(ticket, address, Security(token="first"))
+                self.renewal.add(ticket, mock.Mock(address=address, accepted=Security(token="first")))
 
     def check(self):
         self.renew.reset_mock()
@@ -44,3 +45,16 @@ class RenewalTest(unittest.TestCase):
 
         self.assertIn("the provider is down", logs.output[0])
         self.assertEqual(len(self.check()), 2)
+
+    def test_the_calls_beside_a_stream_use_the_credentials_that_were_accepted_last(self):
+        with mock.patch("grpc.secure_channel") as channels:
+            link = Connection(["one:7400"], lambda: Security(token="first"), "test").open()
+            for token in "first", "second", "second", "third":
+                link.accepted = Security(token=token)
+                link.call("LogService/Transact", mock.Mock(), mock.Mock(), 1.0)
+                self.assertIn(
+                    ("authorization", f"Bearer {token}"), channels.return_value.unary_unary().call_args.kwargs["metadata"]
+                )
+            link.close()
+
+        self.assertEqual((channels.call_count, channels.return_value.close.call_count), (3, 3))

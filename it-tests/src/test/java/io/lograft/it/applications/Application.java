@@ -76,6 +76,10 @@ final class Application implements AutoCloseable {
         environment.put("LOGRAFT_BOOTSTRAP", address);
     }
 
+    void signInWith(Path securityDirectory) {
+        environment.put("LOGRAFT_SECURITY", securityDirectory.toString());
+    }
+
     /** Leaves the poll interval at its default, which is longer than any wait of the suite. */
     void keepPollInterval() {
         environment.put("POLL_INTERVAL_FACTOR", "1");

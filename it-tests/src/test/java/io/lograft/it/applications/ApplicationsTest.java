@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.security.RenewedTokenFiles;
+import io.lograft.it.security.SecureCluster;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Phaser;
@@ -38,6 +43,8 @@ class ApplicationsTest {
     private static final int AT_RISK = 20;
     /** The records that fit the credit of the manual's loops, with the commits that are on their way. */
     private static final int CREDIT_RECORDS = 80;
+
+    private static final Duration TOKEN_LIFE = Duration.ofSeconds(10);
 
     @TempDir
     static Path installed;
@@ -360,6 +367,39 @@ class ApplicationsTest {
             assertThat(application.done()).as("the jobs that are done").allMatch(id -> id >= AT_RISK);
             assertThat(application.log()).contains("does not exist any more");
         });
+    }
+
+    @Test
+    void aJobOutlastsItsTokenWhichIsRenewedForAWhile() throws Exception {
+        try (SecureCluster secure = new SecureCluster(root, 1)) {
+            secure.brokers.configure(1, "transaction.state.log.num.partitions=1");
+            secure.start();
+            secure.operator.runs("security grant app read,write topic:* --group * --transactional-id *");
+            runner.run(secure.admin(), secure.brokers.bootstrap(), ALL_ROLES, application -> {
+                try (RenewedTokenFiles tokens = new RenewedTokenFiles(secure, "app", TOKEN_LIFE)) {
+                    application.signInWith(tokens.directory());
+                    application.write(1, 0, 1);
+                    startAndCommit(application);
+                    application.write(1, (int) TOKEN_LIFE.plusSeconds(3).toMillis(), 1);
+
+                    application.assertLedger(0);
+                    assertThat(application.log()).isEmpty();
+                }
+
+                Eventually.holds(
+                        Application.WAIT,
+                        "the last token expires",
+                        () -> application.log().contains("expired"));
+                int doneCount = application.done().size();
+                application.write(AT_RISK, 0, 0);
+                Instant later = Instant.now().plusSeconds(3);
+                Eventually.holds(
+                        Application.WAIT,
+                        "the client has had time to read",
+                        () -> Instant.now().isAfter(later));
+                assertThat(application.done()).hasSize(doneCount);
+            });
+        }
     }
 
     private static Instance startAndCommit(Application application) throws IOException {

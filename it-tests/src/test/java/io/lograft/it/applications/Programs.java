@@ -34,6 +34,7 @@ final class Programs {
         copy(generated, "handler.py", "with_generated_code.py");
         Map<String, PageProgram> loops = Map.of(
                 "HEARTBEATS", PageProgram.after("## Heartbeats", SIMPLE_API, "python"),
+                "RENEWAL", PageProgram.after("## Renew a token", SIMPLE_API, "python"),
                 "GROUP", PageProgram.after("## Subscribe", SIMPLE_API, "python"),
                 "STAGE", PageProgram.after("## Transact", SIMPLE_API, "python"),
                 "QUEUE", PageProgram.after("## The simple API", "docs/guides/queue-workers.md", "python"));
