@@ -136,6 +136,14 @@ class Handling:
         return ended
 
 
+async def finished(result: object) -> object:
+    """Awaits the work that a handler on the application's event loop has only begun."""
+    while inspect.isawaitable(result) or isinstance(result, Future):
+        result = await (asyncio.wrap_future(result) if isinstance(result, Future) else result)
+    await let_tasks_begin()
+    return result
+
+
 def may_tasks_wait() -> bool:
     """False if the running event loop is known to have nothing else to do. A needless round costs more than a record."""
     return bool(getattr(asyncio.get_running_loop(), "_ready", True))

@@ -17,20 +17,18 @@ from ._credit import GrowingCredit
 from ._errors import LograftError
 from ._handler_sends import SendTracker
 from ._handling import CALLED_BY, Handling
-from ._reading import FENCED, MISSING, NO_CALLBACKS, TICK, Callbacks, Reading, to_positions
-from ._records import Message, Partition, Record, epoch_ms
+from ._reading import FENCED, NO_CALLBACKS, TICK, Callbacks, Reading, to_positions
+from ._records import Partition, Record, epoch_ms
 from ._shield import shielded
+from ._stage import Stage, Transformation
 from ._subscribe_stream import SubscribeStream
 from ._timeouts import DEFAULT_TIMEOUTS, Pace
 from ._topic_changes import TopicChanges
-from ._tracing import TransactionSends, processing
-from ._transaction_packer import TransactionPacker, records_per_transaction
-from ._transactions import transact
+from ._tracing import processing
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
 _T = TypeVar("_T")
-Transformation = Callable[[Record], Iterable[Message]]
 
 _CLOSE_TIMEOUT = 10.0
 _ASSIGNMENT_TIMEOUT = 30.0
@@ -88,7 +86,6 @@ class Subscription:
         self._is_inside = False
         """True while the owner is in a call of this class, which a callback or a signal handler may interrupt."""
         self._expects_old_broker = False
-        self._has_missed_topic = False
         self._has_looped = False
         self._is_stopped = False
         self._is_end_polled = False
@@ -161,7 +158,7 @@ class Subscription:
             raise ValueError("a subscription is read only once; subscribe again")
         self._start.transactional = True
         chosen_id = f"{self._start.group}-{uuid.uuid4()}" if transactional_id is None else transactional_id
-        self._run_loop(lambda: self._transform_all(chosen_id, function, max_records))
+        self._run_loop(lambda: Stage(self, function).run(chosen_id, max_records))
 
     def trace(self, record: Record) -> contextlib.AbstractContextManager[None]:
         """For a `with` around your work on a record, which then continues its trace. Does nothing without OpenTelemetry."""
@@ -538,62 +535,6 @@ class Subscription:
             except BaseException:
                 self.close()
                 raise
-
-    def _transform_all(self, transactional_id: str, function: Transformation, max_records: int) -> None:
-        count = 1
-        while records := self._next(count):
-            self._current = []  # Only transactions commit them.
-            template = log.TransactRequest(
-                transactional_id=transactional_id, group=self._start.group, membership=self._reading.membership
-            )
-            with TransactionSends(self._connection) as sends:
-                seconds = self._transform(records, function, TransactionPacker(template), sends)
-            count = min(records_per_transaction(count, len(records), seconds), max_records)
-
-    def _transform(
-        self,
-        records: list[Record],
-        function: Transformation,
-        packer: TransactionPacker,
-        sends: TransactionSends,
-    ) -> float:
-        """Writes the results of the records, up to a stop or a failed transaction. Returns the function's seconds."""
-        seconds = 0.0
-        for record in records:
-            began = time.monotonic()
-            self._show_progress(began)
-            with self.trace(record):
-                full = packer.add(record, sends.start(function(record)))
-            seconds += time.monotonic() - began
-            if full and not self._transact(full, sends):
-                return seconds
-            if self._is_stopped:
-                break
-        if last := packer.take():
-            self._transact(last, sends)
-        return seconds
-
-    def _transact(self, request: log.TransactRequest, sends: TransactionSends) -> bool:
-        """Returns False if the transaction failed. The next stream then begins after the last one that was committed."""
-        assert self._stream is not None
-        self._hold_for_sends()
-        self._reading.await_sends()
-        self._raise_send_failure()
-        try:
-            self._show_progress(time.monotonic())
-            # The commit of a start position must not overtake the transaction.
-            self._stream.await_commits(self._reading)
-            transact(self._stream.link, request)
-            sends.written(len(request.records))
-            self._has_missed_topic = False
-            return True
-        except LograftError as error:
-            # The next stream has no records of a deleted topic. So if a topic is missing again, it is one of the results.
-            is_first_miss = error.code in MISSING and not self._has_missed_topic
-            self._has_missed_topic = error.code in MISSING
-            is_retried = is_first_miss or self._retries.allows(error) or error.code in (*FENCED, "TRANSACTION_ABORTED")
-            self._recover(error, is_retried)
-            return False
 
     def _recover(self, error: LograftError, is_retried: bool) -> None:
         if self._stream is not None and error.retriable:

@@ -198,7 +198,7 @@ class SubscriptionTest(unittest.TestCase):
             return response()
 
         connection.links[0].call = transact
-        with mock.patch("lograft._subscription.time") as clock:
+        with mock.patch("lograft._subscription.time") as clock, mock.patch("lograft._stage.time", clock):
             clock.monotonic = lambda: len(handled) * seconds_per_record
             with_group.transform("billing-1", lambda record: handled.append(record) or [], max_records=6)
         return sizes
