@@ -1,6 +1,7 @@
 package io.lograft.broker.transport;
 
 import com.google.rpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.TenantFairSharePool;
@@ -48,6 +49,9 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
     /** A call, and what it holds of each lease. */
     private static final class Call {
         private final GrpcRequestReadProgress progress = new GrpcRequestReadProgress();
+        /** Null if the client has sent none. */
+        private CharSequence path;
+
         private long callBytes;
         private long ordinaryBytes;
         private long largeBytes;
@@ -122,6 +126,7 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
 
     private boolean admits(Http2Stream stream, Http2Headers headers) throws Http2Exception {
         Call call = new Call();
+        call.path = headers.path();
         stream.setProperty(key, call);
         long bytes = CALL_BYTES;
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
@@ -242,15 +247,17 @@ final class GrpcInboundRequestLimiter extends Http2FrameListenerDecorator {
     }
 
     private void refuse(Http2Stream stream, OverloadLimitName limit, String why) throws Http2Exception {
-        release(stream.getProperty(key));
+        Call call = stream.getProperty(key);
+        release(call);
         Failure failure = admission.budgets().refusals().refuse(limit, why);
         // Trailers would wait behind responses that the client does not read.
         boolean canSendStatus =
                 !stream.isTrailersSent() && !http2.encoder().flowController().hasFlowControlled(stream);
         listener.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
         if (canSendStatus) {
-            Status status = StatusProto.fromThrowable(GrpcErrors.exception(
-                    limit == OverloadLimitName.REQUEST_TIME ? failure.withCode(ErrorCode.REQUEST_TIMED_OUT) : failure));
+            StatusRuntimeException end = GrpcErrors.exception(
+                    limit == OverloadLimitName.REQUEST_TIME ? failure.withCode(ErrorCode.REQUEST_TIMED_OUT) : failure);
+            Status status = StatusProto.fromThrowable(SimpleApiStreamStatus.atPath(String.valueOf(call.path), end));
             Http2Headers trailers = new DefaultHttp2Headers();
             if (!stream.isHeadersSent()) {
                 trailers.status("200").set("content-type", "application/grpc");

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -33,6 +34,8 @@ import io.lograft.proto.v1.JoinGroupResponse;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.PublishOneResponse;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.SubscribeRequest;
@@ -115,6 +118,7 @@ final class ConnectionAdmissionTest {
         Client<PublishRequest, PublishResponse> client = new Client<>();
         publish(client);
         assertEnded(client, ErrorCode.REQUEST_TIMED_OUT, "(limit request-time)");
+        assertThat(statusOf(client)).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(events.take()).isEqualTo("cancelled");
         assertThat(budgets.openCalls().held()).isZero();
     }
@@ -134,6 +138,10 @@ final class ConnectionAdmissionTest {
         assertEnded(
                 fourth, ErrorCode.BUSY, "address 127.0.0.1 has too many calls open at this broker (limit open-calls)");
         assertThat(GrpcErrors.of(fourth.failure.join()).failure().limit()).isEqualTo("open-calls");
+        assertThat(statusOf(fourth)).isEqualTo(Status.Code.UNAVAILABLE);
+        Client<PublishOneRequest, PublishOneResponse> single = new Client<>();
+        LogServiceGrpc.newStub(channel).publishOne(PublishOneRequest.getDefaultInstance(), single);
+        assertThat(statusOf(single)).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 
         firstAtServer.request(1);
         first.onNext(record(7));
@@ -264,6 +272,10 @@ final class ConnectionAdmissionTest {
         assertThat(error.code()).isEqualTo(code);
     }
 
+    private static Status.Code statusOf(Client<?, ?> client) {
+        return Status.fromThrowable(client.failure.join()).getCode();
+    }
+
     /** Stands for the gate. */
     private final class Claims implements ServerInterceptor {
         @Override
@@ -280,6 +292,7 @@ final class ConnectionAdmissionTest {
     private final class SilentBroker extends Channel {
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            Context context = Context.current();
             return new ClientCall<>() {
                 private Listener<R> listener;
 
@@ -287,6 +300,11 @@ final class ConnectionAdmissionTest {
                 @SuppressWarnings("unchecked")
                 public void start(Listener<R> responses, Metadata headers) {
                     listener = responses;
+                    // Like a real call, this one ends if its context is cancelled with a cause.
+                    context.addListener(
+                            ended -> Optional.ofNullable(ended.cancellationCause())
+                                    .ifPresent(cause -> cancel("its context is cancelled", cause)),
+                            Runnable::run);
                     relayed.add((Listener<byte[]>) responses);
                 }
 

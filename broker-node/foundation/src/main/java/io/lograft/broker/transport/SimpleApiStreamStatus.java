@@ -1,4 +1,4 @@
-package io.lograft.broker.gateway;
+package io.lograft.broker.transport;
 
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
@@ -12,6 +12,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.wire.GrpcErrors;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Ends the streams of the simple API with the status UNAVAILABLE for every failure that may pass, so that a generated
@@ -22,11 +23,15 @@ public final class SimpleApiStreamStatus implements ServerInterceptor {
     private static final Set<ErrorCode> LASTING =
             Set.of(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION, ErrorCode.CORRUPT_BATCH);
 
+    private static final Set<String> STREAMS = LogServiceGrpc.getServiceDescriptor().getMethods().stream()
+            .filter(method -> !method.getType().serverSendsOneMessage())
+            .map(MethodDescriptor::getFullMethodName)
+            .collect(Collectors.toUnmodifiableSet());
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        if (method.getType().serverSendsOneMessage() || !LogServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+        if (!STREAMS.contains(call.getMethodDescriptor().getFullMethodName())) {
             return next.startCall(call, headers);
         }
         return next.startCall(
@@ -38,6 +43,11 @@ public final class SimpleApiStreamStatus implements ServerInterceptor {
                     }
                 },
                 headers);
+    }
+
+    /** Returns the end for a call with this HTTP/2 path, which is refused before any interceptor can see that. */
+    static StatusRuntimeException atPath(String path, StatusRuntimeException end) {
+        return path.startsWith("/") && STREAMS.contains(path.substring(1)) ? unified(end) : end;
     }
 
     static StatusRuntimeException unified(StatusRuntimeException end) {

@@ -1,4 +1,4 @@
-package io.lograft.broker.gateway;
+package io.lograft.broker.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
