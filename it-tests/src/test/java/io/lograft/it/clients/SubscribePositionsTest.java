@@ -80,13 +80,7 @@ class SubscribePositionsTest {
         String membership = nextRecords(stream).getMembership();
 
         if (isTransactional) {
-            LogServiceGrpc.newBlockingV2Stub(calls.channel())
-                    .transact(TransactRequest.newBuilder()
-                            .setTransactionalId(name)
-                            .setGroup(name)
-                            .setMembership(membership)
-                            .addCommits(position(name, 1))
-                            .build());
+            transact(name, membership, 1);
         } else {
             stream.write(commit(name, 1));
         }
@@ -110,8 +104,39 @@ class SubscribePositionsTest {
         assertThat(committed("leaving")).isEqualTo(2);
     }
 
+    /** After a restore, the group's old offset may equal that of a marker whose record is not processed yet. */
+    @Test
+    void anOffsetFromBeforeAResetConfirmsNoRecord() throws Exception {
+        createWithRecordAndMarker("restored");
+        try (Consumer outsider = cluster.consumer("restored")) {
+            outsider.commit(Map.of(new TopicPartition("restored", 0), OffsetAndMetadata.of(3)));
+        }
+        var stream = open(member("restored").setTransactional(true));
+        transact("restored", nextRecords(stream).getMembership(), 1);
+        writeRecordAndMarker("restored");
+        assertThat(nextRecords(stream).getRecords(0).getOffset()).isEqualTo(2);
+
+        leave(stream);
+
+        assertThat(committed("restored")).isLessThanOrEqualTo(2);
+    }
+
+    private void transact(String name, String membership, long offset) throws Exception {
+        LogServiceGrpc.newBlockingV2Stub(calls.channel())
+                .transact(TransactRequest.newBuilder()
+                        .setTransactionalId(name)
+                        .setGroup(name)
+                        .setMembership(membership)
+                        .addCommits(position(name, offset))
+                        .build());
+    }
+
     private void createWithRecordAndMarker(String topic) {
         cluster.admin().createTopic(NewTopic.of(topic).withPartitions(1));
+        writeRecordAndMarker(topic);
+    }
+
+    private void writeRecordAndMarker(String topic) {
         try (TransactionalProducer producer = cluster.transactionalProducer("writer-of-" + topic)) {
             producer.begin();
             producer.send(ProducerRecord.of(topic, "record")).join();

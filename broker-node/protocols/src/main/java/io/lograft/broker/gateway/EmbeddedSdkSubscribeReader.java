@@ -224,7 +224,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         List<ConsumerRecord> polled = consumer.poll(Duration.ofMillis(waitMs));
         for (ConsumerRecord record : end == null ? polled : end.limit(polled)) {
             records.add(SimpleApiRecordConverter.fromSdk(record));
-            gaps.continuesAt(record.topicPartition(), record.offset() + 1);
+            gaps.read(record.topicPartition(), record.offset());
         }
         if (start.getGroup().isEmpty()) {
             announceAddedPartitions();

@@ -46,12 +46,26 @@ final class SubscribeOffsetGaps {
         partitions.forEach(gaps::remove);
     }
 
-    /** Records that reading continues at this offset, after a record or a seek. */
+    /** Records that reading continues at this offset after a seek. */
     void continuesAt(TopicPartition partition, long offset) {
         Gap gap = gaps.get(partition);
         if (gap != null) {
             gap.start = offset;
             gap.hasNewRecords = true;
+        }
+    }
+
+    /** Records that the record at this offset was read. Only a later commit can confirm it. */
+    void read(TopicPartition partition, long offset) {
+        Gap gap = gaps.get(partition);
+        if (gap != null) {
+            gap.start = offset + 1;
+            gap.hasNewRecords = true;
+            if (offset < gap.committed) {
+                // After an offset reset, Transact moves the group back without telling the stream.
+                gap.committed = NONE;
+                gap.skippedTo = NONE;
+            }
         }
     }
 

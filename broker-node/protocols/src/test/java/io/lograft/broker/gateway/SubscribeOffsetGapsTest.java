@@ -20,7 +20,7 @@ class SubscribeOffsetGapsTest {
 
     @Test
     void aGapIsSkippedOnceAllRecordsBeforeItAreCommitted() {
-        gaps.continuesAt(ORDERS, 10);
+        gaps.read(ORDERS, 9);
         gaps.committed(ORDERS, 9);
         assertThat(gaps.takeSkippable(at(11))).isEmpty();
         assertThat(gaps.awaitingCommit(at(11))).containsExactly(ORDERS);
@@ -63,6 +63,14 @@ class SubscribeOffsetGapsTest {
     }
 
     @Test
+    void aCommitConfirmsNoRecordThatIsReadAfterIt() {
+        gaps.read(ORDERS, 4);
+
+        assertThat(gaps.takeSkippable(at(6))).isEmpty();
+        assertThat(gaps.awaitingCommit(at(6))).containsExactly(ORDERS);
+    }
+
+    @Test
     void aGapIsSkippedAgainAfterAFailureOrARepeatedCommit() {
         gaps.takeSkippable(at(6));
         gaps.skipFailed();
@@ -82,7 +90,7 @@ class SubscribeOffsetGapsTest {
 
     @Test
     void aPartitionIsIdleAfterARoundWithoutRecords() {
-        gaps.continuesAt(ORDERS, 6);
+        gaps.read(ORDERS, 5);
 
         assertThat(gaps.takeIdle()).isEmpty();
         assertThat(gaps.takeIdle()).containsExactly(ORDERS);
