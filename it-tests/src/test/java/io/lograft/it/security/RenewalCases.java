@@ -180,6 +180,32 @@ abstract class RenewalCases {
         }
     }
 
+    /** A token never makes a super user, although neither credential has groups. */
+    @Test
+    void aSuperUsersStreamsLoseTheirRightsWithATokenOfTheSameName() throws Exception {
+        cluster.admin().admin().createTopic(NewTopic.of("vault").withPartitions(1));
+        write("vault");
+        Channel superUser = open(1, cluster.files.root());
+        SubscribeRequest subscription = SubscribeRequest.newBuilder()
+                .setStart(SubscribeRequest.Start.newBuilder().addTopics("vault").setCreditBytes(1_000))
+                .build();
+        var reader = new RawStream<>(superUser, LogServiceGrpc.getSubscribeMethod()).send(subscription);
+        var relayedReader = new RawStream<>(superUser, relayed(LogServiceGrpc.getSubscribeMethod())).send(subscription);
+        var watch = new RawStream<>(superUser, MetadataServiceGrpc.getWatchMetadataMethod())
+                .sendLast(WatchMetadataRequest.newBuilder().addTopics("vault").build());
+        reader.awaitResponse(answer -> answer.getRecordsCount() > 0);
+        relayedReader.awaitResponse(answer -> answer.getRecordsCount() > 0);
+        watch.awaitResponse(answer -> answer.getTopicsCount() == 1);
+        // The first periodic check of a stream looks at all its rights anyway.
+        Thread.sleep(Duration.ofMillis(1_500));
+
+        renew(withToken(2, "admin", LONG), List.of(reader, relayedReader, watch));
+
+        assertThat(reader.awaitEnd().getDescription()).contains("may not read topic:vault");
+        assertThat(relayedReader.awaitEnd().getDescription()).contains("may not read topic:vault");
+        watch.awaitResponse(answer -> answer.getFull() && answer.getTopicsCount() == 0);
+    }
+
     @Test
     @Tag("long")
     void anSdkWorkerKeepsItsJobThroughRenewedTokensAndAHalfWrittenOne() throws Exception {

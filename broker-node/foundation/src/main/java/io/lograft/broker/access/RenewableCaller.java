@@ -34,8 +34,11 @@ public final class RenewableCaller {
         return credential;
     }
 
-    /** Calls the listener after each renewal that changes the caller's groups. It must not block. */
-    public void onGroupsChanged(Runnable listener) {
+    /**
+     * Calls the listener after each renewal that may change the caller's rights. They depend on the groups, and for a
+     * super user on the kind of credential. The listener must not block.
+     */
+    public void onRightsChanged(Runnable listener) {
         listeners.add(listener);
     }
 
@@ -55,7 +58,8 @@ public final class RenewableCaller {
         credential = next;
         caller = new Caller(
                 former.authorizer(), renewed, former.clientId(), former.request(), former.isCharged(), former.meter());
-        if (!renewed.groups().equals(former.identity().groups())) {
+        if (renewed.proof() != former.identity().proof()
+                || !renewed.groups().equals(former.identity().groups())) {
             listeners.forEach(Runnable::run);
         }
         return true;

@@ -14,8 +14,8 @@ import io.lograft.wire.CallHeaders;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the target of a relayed stream when its user's groups have changed. If that fails, or if the target is too old
- * to send a ticket, the stream must end, because it would keep the rights of the former groups. One renewal is in flight
+ * Tells the target of a relayed stream when its user's rights have changed. If that fails, or if the target is too old
+ * to send a ticket, the stream must end, because it would keep the former rights. One renewal is in flight
  * at a time, so that the newest arrives last. Thread-safe.
  */
 final class RelayedCallRenewer {
@@ -37,7 +37,7 @@ final class RelayedCallRenewer {
         ticket = headers.get(CallHeaders.RENEWAL_TICKET);
     }
 
-    void groupsChanged() {
+    void rightsChanged() {
         if (ticket == null) {
             endStream.run();
         } else if (tryBegin()) {
@@ -68,7 +68,7 @@ final class RelayedCallRenewer {
                         if (!status.isOk()) {
                             endStream.run();
                         } else if (endAndIsDue()) {
-                            groupsChanged();
+                            rightsChanged();
                         }
                     }
                 },

@@ -50,7 +50,7 @@ final class RelayedGrpcCall {
                         channel,
                         caller,
                         () -> refuse(GrpcErrors.exception(
-                                ErrorCode.UNAVAILABLE, "the call was ended: the groups of its user have changed"))));
+                                ErrorCode.UNAVAILABLE, "the call was ended: the rights of its user have changed"))));
     }
 
     /**
@@ -72,7 +72,7 @@ final class RelayedGrpcCall {
                 relayed.new TargetListener(),
                 isRenewal ? GrpcCallerContext.onBehalfWithTerm() : GrpcCallerContext.onBehalf());
         GrpcCallerContext.renewable()
-                .ifPresent(caller -> caller.onGroupsChanged(relayed.renewer.orElseThrow()::groupsChanged));
+                .ifPresent(caller -> caller.onRightsChanged(relayed.renewer.orElseThrow()::rightsChanged));
         target.request(1);
         client.request(1);
         return relayed.new ClientListener();

@@ -14,13 +14,24 @@ class RenewableCallerTest {
     @Test
     void aRenewalReplacesTheGroupsAndTheExpiryAndKeepsTheHost() {
         List<TokenGroups> changes = new ArrayList<>();
-        caller.onGroupsChanged(() -> changes.add(caller.identity().groups()));
+        caller.onRightsChanged(() -> changes.add(caller.identity().groups()));
 
         caller.renew(CallCredential.of(token("alice", 2_000, "/billing")));
         caller.renew(CallCredential.of(token("alice", 500).at("10.9.9.9")));
 
         assertThat(caller.identity()).isEqualTo(token("alice", 500));
         assertThat(changes).containsExactly(TokenGroups.NONE);
+    }
+
+    @Test
+    void anotherKindOfCredentialMayHaveOtherRights() {
+        caller.renew(CallCredential.of(new CallerIdentity("alice", CallerIdentity.Proof.CERTIFICATE, "10.0.0.1")));
+        List<CallerIdentity.Proof> changes = new ArrayList<>();
+        caller.onRightsChanged(() -> changes.add(caller.identity().proof()));
+
+        caller.renew(CallCredential.of(token("alice", 2_000)));
+
+        assertThat(changes).containsExactly(CallerIdentity.Proof.TOKEN);
     }
 
     @Test

@@ -40,7 +40,7 @@ final class AuthorizationContext<R> {
     AuthorizationContext(RenewableCaller sender, Consumer<R> client) {
         this.sender = sender;
         this.client = client;
-        sender.onGroupsChanged(() -> lastCheckedAcls = null);
+        sender.onRightsChanged(() -> lastCheckedAcls = null);
     }
 
     Caller caller() {

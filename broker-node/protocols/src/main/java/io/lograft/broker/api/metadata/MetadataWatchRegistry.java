@@ -46,9 +46,9 @@ public final class MetadataWatchRegistry {
         MetadataWatchSender watch = new MetadataWatchSender(state, request, client);
         client.setOnReadyHandler(() -> loop.execute(watch::update));
         client.setOnCancelHandler(() -> loop.execute(() -> watches.remove(watch)));
-        // Other groups may show or hide any topic.
+        // A renewed credential may show or hide any topic.
         GrpcCallerContext.renewable()
-                .ifPresent(caller -> caller.onGroupsChanged(() -> loop.execute(() -> {
+                .ifPresent(caller -> caller.onRightsChanged(() -> loop.execute(() -> {
                     if (watches.contains(watch)) {
                         watch.requireFullUpdate();
                         watch.update();
