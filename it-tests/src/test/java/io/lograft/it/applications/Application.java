@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -180,6 +181,11 @@ final class Application implements AutoCloseable {
 
     void awaitBegun(Job job) {
         await("job " + job.id() + " begins", () -> Files.exists(folder.resolve("fault-" + job.id())));
+    }
+
+    Duration timeSinceBegun(Job job) throws IOException {
+        Instant begun = Files.getLastModifiedTime(folder.resolve("fault-" + job.id())).toInstant();
+        return Duration.between(begun, Instant.now());
     }
 
     /** Waits until the work goes on: all jobs but these are done. */

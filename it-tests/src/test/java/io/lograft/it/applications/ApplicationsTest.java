@@ -153,11 +153,11 @@ class ApplicationsTest {
         startBroker();
         forEach(ALL_ROLES, application -> {
             Instance only = startAndCommit(application);
-            application.writeAround(Job.Fault.EXIT, AT_RISK);
+            Job exiting = application.writeAround(Job.Fault.EXIT, AT_RISK);
             assertThat(only.awaitEnd()).as("the exit status").isEqualTo(3);
-            assertThat(application.log())
-                    .as("the process has not waited for its own handler")
-                    .doesNotContain("not returned");
+            assertThat(application.timeSinceBegun(exiting))
+                    .as("the process has not waited 30 seconds for its own handler")
+                    .isLessThan(Duration.ofSeconds(28));
             only.start();
 
             application.assertLedger(AT_RISK);
