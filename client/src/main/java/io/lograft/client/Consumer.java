@@ -580,10 +580,19 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Commits the positions of all partitions, and waits. In a loop over a poll's records, it commits up to the current
-     * one. Throws {@link LograftException} on failure.
+     * one. In a handler of {@link #processBatches}, it commits only the earlier lists. Throws {@link LograftException}
+     * on failure.
      */
     public void commit() {
-        commit(positionsToCommit());
+        commit(confirmedPositions());
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> confirmedPositions() {
+        Map<TopicPartition, OffsetAndMetadata> positions = positionsToCommit();
+        if (processing != null) {
+            positions.putAll(lastPoll.positionsBefore(processing.runningList()));
+        }
+        return positions;
     }
 
     Map<TopicPartition, OffsetAndMetadata> positionsToCommit() {
@@ -613,7 +622,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Like {@link #commit()} without waiting. Commits reach the coordinator in the order in which they were made. */
     public CompletableFuture<Void> commitAsync() {
-        return commitAsync(positionsToCommit());
+        return commitAsync(confirmedPositions());
     }
 
     /**

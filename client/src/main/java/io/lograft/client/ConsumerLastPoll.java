@@ -109,7 +109,8 @@ final class ConsumerLastPoll {
         sought.addAll(firsts.keySet());
     }
 
-    private Map<TopicPartition, OffsetAndMetadata> positionsBefore(Collection<ConsumerRecord> unread) {
+    /** Returns the position of the first of these records in each partition, unless it is committed or sought. */
+    Map<TopicPartition, OffsetAndMetadata> positionsBefore(Collection<ConsumerRecord> unread) {
         Map<TopicPartition, OffsetAndMetadata> firsts = new HashMap<>();
         for (ConsumerRecord record : unread) {
             if (isPending(record)) {

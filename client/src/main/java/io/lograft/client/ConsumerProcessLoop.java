@@ -37,6 +37,7 @@ final class ConsumerProcessLoop {
     private final Consumer consumer;
     private final AssignedPartitions assigned;
     private final int recordsMax;
+    private final boolean hasLists;
     private final BatchHandler handler;
     /** Returns null if the connection is not traced. */
     private final Function<List<ConsumerRecord>, ClientTracer.ProcessSpan> spans;
@@ -46,6 +47,7 @@ final class ConsumerProcessLoop {
     /** Concurrent, because a thread that has given up waiting for the handler closes the consumer. */
     private final Queue<Sending> sending = new ConcurrentLinkedQueue<>();
 
+    private volatile List<ConsumerRecord> running = List.of();
     private volatile boolean isStopped;
     private volatile Throwable sendFailure;
 
@@ -56,11 +58,13 @@ final class ConsumerProcessLoop {
             Consumer consumer,
             AssignedPartitions assigned,
             int recordsMax,
+            boolean hasLists,
             BatchHandler handler,
             Function<List<ConsumerRecord>, ClientTracer.ProcessSpan> spans) {
         this.consumer = consumer;
         this.assigned = assigned;
         this.recordsMax = recordsMax;
+        this.hasLists = hasLists;
         this.handler = handler;
         this.spans = spans;
     }
@@ -71,6 +75,7 @@ final class ConsumerProcessLoop {
                 consumer,
                 assigned,
                 1,
+                false,
                 records -> handler.handle(records.get(0)),
                 records -> consumer.startProcessSpan(records.get(0)));
     }
@@ -85,6 +90,7 @@ final class ConsumerProcessLoop {
                 consumer,
                 assigned,
                 recordsMax,
+                true,
                 records -> handler.handle(new ArrayList<>(records)),
                 consumer::startBatchSpan);
     }
@@ -97,7 +103,9 @@ final class ConsumerProcessLoop {
                 PolledRecords<ConsumerRecord> polled = PolledRecords.of(consumer.poll(POLL, recordsMax));
                 polled.markUnfinished();
                 if (!polled.isEmpty() && !isEnding()) {
-                    handle(List.copyOf(polled));
+                    running = List.copyOf(polled);
+                    handle(running);
+                    running = List.of();
                     polled.confirm();
                 }
                 while (!sending.isEmpty() && sending.peek().sends().isDone()) {
@@ -167,6 +175,11 @@ final class ConsumerProcessLoop {
 
     private static RuntimeException unchecked(Throwable failure) {
         return failure instanceof RuntimeException known ? known : new CompletionException(failure);
+    }
+
+    /** Returns the list whose handler has not returned. The handler of a single record may commit it early. */
+    List<ConsumerRecord> runningList() {
+        return hasLists ? running : List.of();
     }
 
     boolean isOnItsThread() {

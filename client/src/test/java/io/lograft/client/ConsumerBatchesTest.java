@@ -86,6 +86,19 @@ class ConsumerBatchesTest {
     }
 
     @Test
+    void aCommitInTheHandlerLeavesOutItsList() {
+        assertThatThrownBy(() -> consumer.subscribe("orders").processBatches(4, records -> {
+                    consumer.commit();
+                    if (first(records) == 4) {
+                        throw new IOException("the database is down");
+                    }
+                }))
+                .hasRootCauseMessage("the database is down");
+
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);
+    }
+
+    @Test
     void anExceptionCommitsOnlyTheEarlierLists() {
         assertThatThrownBy(() -> consumer.subscribe("orders").processBatches(4, records -> {
                     if (List.copyOf(records).get(0).offset() == 4) {
