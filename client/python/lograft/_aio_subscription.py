@@ -89,6 +89,7 @@ class Subscription:
         await self._process(self.batches(max_records), lambda records: _handled(handler(records)))
 
     async def _process(self, items: AsyncGenerator[_T, None], handle: Callable[[_T], Awaitable[None]]) -> None:
+        self._blocking._has_handler = True
         async with contextlib.aclosing(items):
             async for item in items:
                 called_by = CALLED_BY.set(self)

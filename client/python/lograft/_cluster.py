@@ -23,7 +23,7 @@ from ._publisher import Publisher
 from ._reading import Callback, Callbacks, ignore, to_positions
 from ._records import Data, Headers, Message, Published, as_bytes, encode, epoch_ms
 from ._registry import Registry
-from ._security import Security
+from ._security import Security, SecurityFiles
 from ._subscription import Subscription
 from ._timeouts import DEFAULT_TIMEOUTS, POLL_INTERVAL_MAX
 from ._tracing import is_traced, publish_traced
@@ -70,10 +70,7 @@ def connect(
     if not 1 <= session_timeout <= 3600:
         raise LograftError("INVALID_CONFIG", f"session_timeout {session_timeout} is not from 1 to 3600 seconds")
     source = (os.environ.get("LOGRAFT_SECURITY") or None) if security is None else security
-
-    def current_security() -> Security | None:
-        return source if source is None or isinstance(source, Security) else Security.from_directory(source)
-
+    current_security = (lambda: source) if source is None or isinstance(source, Security) else SecurityFiles(source).current
     connection = Connection(
         addresses, current_security, client_id, use_proxy=use_proxy, session_timeout=session_timeout, tracing=tracing
     )
@@ -226,7 +223,7 @@ class Cluster:
         return worker
 
     def transact(self, transactional_id: str, messages: Iterable[Message], *, group: str | None = None) -> list[Published]:
-        """Writes all of the messages or none. Make one call at a time with each id.
+        """Writes all of the messages or none. Calls with the same id run one after the other.
 
         Passing failures are retried. After the error OUTCOME_UNKNOWN the messages may be written; after any other they
         are not.

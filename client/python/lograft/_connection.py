@@ -139,6 +139,9 @@ class Link:
         return translated()
 
     def close(self) -> None:
+        shielded(self._close)
+
+    def _close(self) -> None:
         self._is_closed = True
         self._channel.close()
         _process.open_links.pop(self, None)

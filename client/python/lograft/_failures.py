@@ -22,7 +22,10 @@ class Failures:
 
     def add(self, error: LograftError, records: Sequence[Queued]) -> None:
         number = records[0].number
-        for sender in {self, *(each.sender for each in records)}:
+        senders = {each.sender for each in records}
+        if not all(each.is_of_job for each in records):  # The queue deals with the others.
+            senders.add(self)
+        for sender in senders:
             known = self._firsts.get(sender)
             if known is None or known[0] > number:
                 self._firsts[sender] = number, error

@@ -64,7 +64,8 @@ class SendTracker:
     A send belongs to the reader if its thread or task has joined, or was started by a task that had.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_of_job: bool = False) -> None:
+        self.is_of_job = is_of_job
         self.is_open = False
         """True while a handler runs."""
         self.sends: HandlerSends | None = None

@@ -101,7 +101,7 @@ class Handling:
             self._thread.join()
 
     def _call_and_await_sends(self, delivery: Delivery) -> None:
-        tracker = SendTracker()
+        tracker = SendTracker(is_of_job=True)
         tracker.join()
         tracker.is_open = True
         try:

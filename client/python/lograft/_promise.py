@@ -8,13 +8,17 @@ import concurrent.futures
 import contextlib
 import functools
 import logging
+import math
 import threading
+import time
 from collections.abc import Callable
 from typing import Any, TypeVar
 
 _T = TypeVar("_T")
 _LOG = logging.getLogger("lograft")
 _PENDING: Any = object()
+# A signal that has reached another thread does not wake the main thread, which alone runs its handler.
+_SIGNAL_SECONDS = 0.25
 
 
 class Promise(concurrent.futures.Future[_T]):
@@ -90,8 +94,10 @@ class Promise(concurrent.futures.Future[_T]):
             gate = threading.Lock()
             gate.acquire()
             self._watchers().insert(0, gate.release)  # A slow callback must not hold up a thread that waits.
-            if self.outcome is _PENDING:
-                gate.acquire(timeout=-1 if timeout is None else min(max(0.0, timeout), threading.TIMEOUT_MAX))
+            deadline = math.inf if timeout is None else time.monotonic() + timeout
+            longest = _SIGNAL_SECONDS if threading.current_thread() is threading.main_thread() else threading.TIMEOUT_MAX
+            while self.outcome is _PENDING and (seconds := deadline - time.monotonic()) > 0:
+                gate.acquire(timeout=min(seconds, longest))
             self._remove(gate.release)
         return self.outcome is not _PENDING
 

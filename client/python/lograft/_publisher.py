@@ -101,6 +101,8 @@ class Publisher:
         record = Queued(topic, partition, key, encoded, self.current_sender(), sequence or 0)
         self._room_bytes -= size
         self._has_new_records = True
+        if trackers := TRACKERS.get():
+            record.is_of_job = any(each.is_open and each.is_of_job for each in trackers)
         try:
             self._inbox.append(record)
             if sequence is not None:
@@ -112,7 +114,7 @@ class Publisher:
             raise
         if self._has_ended and not record.done():
             raise self._closed_error()
-        if TRACKERS.get():
+        if trackers:
             track(record)
         return record
 

@@ -21,6 +21,8 @@ class Queued(Promise[Published]):
     """When the publisher's thread has taken it."""
     is_reported = False
     """True once it has failed, and its callbacks have run."""
+    is_of_job = False
+    """True if the handler of a queue has published it, so that its failure retries that handler's record."""
     is_excused = False
     """True once its handler or a callback has dealt with its failure."""
     raised_in: "asyncio.Task[Any] | None" = None

@@ -2,6 +2,7 @@
 
 import base64
 import codecs
+import logging
 import os
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
@@ -50,17 +51,37 @@ class Security:
             return None if content is None else content.decode().split("\n")[0].removesuffix("\r")
 
         try:
+            if (token := line("token")) == "":
+                raise LograftError("INVALID_CONFIG", f"{files / 'token'} is empty")
             own = "tls" if (files / "tls.crt").exists() else "admin"
             return cls(
                 ca=_as_utf8(files / "ca.crt"),
                 user=line("user") if (files / "password").exists() else None,
                 password=line("password"),
-                token=line("token"),
+                token=token,
                 certificate=read(f"{own}.crt"),
                 key=read(f"{own}.key"),
             )
         except (OSError, UnicodeError) as error:
             raise LograftError("INVALID_CONFIG", f"{files} is not a usable security directory: {error}") from error
+
+
+class SecurityFiles:
+    """Reads a directory again for each use. While its files are being replaced, their last usable content counts."""
+
+    def __init__(self, directory: str | os.PathLike[str]) -> None:
+        self._directory = directory
+        self._last = Security.from_directory(directory)
+        self._has_warned = False
+
+    def current(self) -> Security:
+        try:
+            self._last, self._has_warned = Security.from_directory(self._directory), False
+        except LograftError as error:
+            if not self._has_warned:
+                self._has_warned = True
+                logging.getLogger("lograft").warning("the earlier credentials stay in use: %s", error)
+        return self._last
 
 
 def with_current_token(security: Security | None) -> Security | None:

@@ -13,13 +13,16 @@ _T = TypeVar("_T")
 class _ShieldThread(threading.Thread):
     """No application knows this thread, so none interrupts it."""
 
-    is_aborted = False
+    def __init__(self, run: Callable[[], None], aborted: Promise[None]) -> None:
+        # The context has the caller's current span.
+        super().__init__(target=contextvars.copy_context().run, args=(run,), name="lograft-call")
+        self.aborted = aborted
 
 
 def is_aborted() -> bool:
     """True in shielded work whose caller was interrupted. The work should then stop waiting."""
     thread = threading.current_thread()
-    return isinstance(thread, _ShieldThread) and thread.is_aborted
+    return isinstance(thread, _ShieldThread) and thread.aborted.done()
 
 
 def shielded(work: Callable[[], _T], abort: Callable[[], object] = lambda: None) -> _T:
@@ -31,6 +34,7 @@ def shielded(work: Callable[[], _T], abort: Callable[[], object] = lambda: None)
     if isinstance(threading.current_thread(), _ShieldThread):
         return work()
     ended: Promise[_T] = Promise()
+    aborted: Promise[None] = Promise()
     unclaimed = [work]
 
     def claim() -> bool:
@@ -46,14 +50,13 @@ def shielded(work: Callable[[], _T], abort: Callable[[], object] = lambda: None)
             except BaseException as error:
                 ended.set_exception(error)
 
-    # The context has the caller's current span.
-    thread = _ShieldThread(target=contextvars.copy_context().run, args=(run,), name="lograft-call")
     try:
-        thread.start()
+        # The caller keeps no reference. If it freed the thread, an interrupt could be lost in a callback of that.
+        _ShieldThread(run, aborted).start()
         ended.wait()
     except BaseException as error:
         if not claim():
-            thread.is_aborted = True
+            aborted.set_result(None)
             abort()
             ended.wait()
         elif _refuses_threads(error):

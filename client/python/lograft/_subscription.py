@@ -86,7 +86,7 @@ class Subscription:
         self._is_inside = False
         """True while the owner is in a call of this class, which a callback or a signal handler may interrupt."""
         self._expects_old_broker = False
-        self._has_looped = False
+        self._has_looped = self._has_handler = False
         self._is_stopped = False
         self._is_end_polled = False
 
@@ -165,7 +165,10 @@ class Subscription:
         return processing(self._connection, record, self._start.group)
 
     def commit(self) -> None:
-        """Commits now, including the current record, and waits for its sends and for the broker. Raises LograftError."""
+        """Commits now, including the current record, and waits for its sends and for the broker. Raises LograftError.
+
+        In a handler of :meth:`process` or :meth:`process_batches`, it commits only the earlier records.
+        """
         if not self._start.group or self._owner is None or self._has_dropped_current:
             raise ValueError("commit needs a group, and is called inside the loop or after a poll")
         # The application holds no record while there is no stream.
@@ -217,8 +220,8 @@ class Subscription:
         """Commits what was handled, and leaves the group. The end of the loop does that too."""
         self.stop()
         stream, owner = self._stream, self._owner
-        if sys.is_finalizing():
-            return  # A loop that was left is being collected, and no other thread runs any more.
+        if sys.is_finalizing() or self._connection.is_inherited:
+            return  # The threads of the stream do not run any more, or run in the parent process.
         if self._is_inside or (owner and owner.is_alive() and owner is not threading.current_thread()):
             return
         self._sends.finish()
@@ -317,6 +320,7 @@ class Subscription:
                 with self.trace(records[0]) if max_records is None else contextlib.nullcontext():
                     handling.call(records[0] if max_records is None else list(records))
 
+        self._has_handler = True
         called_by = CALLED_BY.set(self)
         try:
             self._run_loop(loop)
@@ -412,7 +416,8 @@ class Subscription:
             raise failure
 
     def _commit(self, stream: SubscribeStream) -> None:
-        self._mark_handled()
+        if not self._has_handler:
+            self._mark_handled()
         self._reading.await_sends()
         try:
             stream.await_commits(self._reading)

@@ -7,6 +7,7 @@ from ._admin import committed_offset
 from ._connection import PROBE_TIMEOUT, Connection, Link, Retries
 from ._errors import LograftError
 from ._idle_links import IdleLinks, close_each
+from ._promise import Promise
 from ._records import Message, Published, to_wire
 from ._shield import is_aborted, shielded
 from ._tracing import TransactionSends
@@ -14,6 +15,7 @@ from .v1 import log_service_pb2 as log
 
 _TIMEOUT = 90.0
 _CHECK_TIMEOUT = 2.0
+_TURN_TICK = 0.1
 _OPEN_OUTCOMES = ("OUTCOME_UNKNOWN", "UNAVAILABLE", "REQUEST_TIMED_OUT")
 
 
@@ -38,6 +40,8 @@ class Transactions:
         self._connection = connection
         self._timeout = timeout
         self._idle = IdleLinks(connection)
+        self._running: dict[str, Promise[None]] = {}
+        """The end of the current call with each id."""
         self._numbers: dict[str, int] = {}
         """The last number of each group. A call that has failed may still commit it, so it is never used again."""
 
@@ -47,12 +51,24 @@ class Transactions:
             request = log.TransactRequest(transactional_id=transactional_id)
             add_messages(request, sends.start(messages))
             links: list[Link] = []
-            places = shielded(lambda: self._write(request, group, links), lambda: close_each(links[:]))
+            places = shielded(lambda: self._write_in_turn(request, group, links), lambda: close_each(links[:]))
             sends.written(len(places), places)
             return places
 
     def close(self) -> None:
         self._idle.close()
+
+    def _write_in_turn(self, request: log.TransactRequest, group: str | None, in_use: list[Link]) -> list[Published]:
+        """A call that asyncio has cancelled runs on, and would fence the next one with its id."""
+        ended: Promise[None] = Promise()
+        while (earlier := self._running.setdefault(request.transactional_id, ended)) is not ended:
+            if not earlier.wait(_TURN_TICK) and is_aborted():
+                raise LograftError("UNAVAILABLE", "the call was interrupted")
+        try:
+            return self._write(request, group, in_use)
+        finally:
+            del self._running[request.transactional_id]
+            ended.set_result(None)
 
     def _write(self, request: log.TransactRequest, group: str | None, in_use: list[Link]) -> list[Published]:
         """:param in_use: gets the link of the current attempt, which an interrupted caller closes."""

@@ -2,16 +2,20 @@
 
 import asyncio
 import os
+import signal
 import subprocess
 import sys
 import threading
+import time
 import unittest
 from unittest import mock
 
+from fake_broker import FakeBroker
 from fakes import ScriptedConnection
 from test_publisher import answers, refusal
 
 from lograft import Cluster, LograftError, Worker, aio
+from lograft._promise import Promise
 from lograft.v1 import log_service_pb2 as log
 
 
@@ -95,6 +99,29 @@ class EndingTest(unittest.IsolatedAsyncioTestCase):
             handled.wait()
         """
         self.assertEqual(output_of(program), "")
+
+    def test_a_forked_child_leaves_the_subscription_alone(self):
+        broker = FakeBroker()
+        with broker.connect() as cluster:
+            orders = cluster.subscribe("orders", group="billing")
+            orders.poll(60)
+            with mock.patch.object(broker, "is_inherited", True):
+                orders.close()
+            self.assertFalse(orders.has_ended)
+
+    def test_a_wait_notices_a_signal_that_has_reached_another_thread(self):
+        def signal_itself():
+            time.sleep(0.05)
+            signal.pthread_kill(threading.get_ident(), signal.SIGUSR1)
+
+        stopped = Promise()
+        self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, lambda *_: stopped.set_result(None)))
+        watchdog = threading.Timer(60, stopped.set_exception, [TimeoutError()])
+        self.addCleanup(watchdog.cancel)
+        for thread in watchdog, threading.Thread(target=signal_itself):
+            thread.start()
+        stopped.wait()
+        self.assertTrue(watchdog.is_alive())
 
     def test_a_loop_that_was_left_does_not_keep_the_process(self):
         program = """if True:

@@ -163,12 +163,13 @@ class HandlerSendsTest(unittest.IsolatedAsyncioTestCase):
 
     def test_a_list_whose_handler_fails_is_delivered_again(self):
         def save(records):
+            orders.commit()
             if records[-1].offset >= 3:
                 raise OSError("the database is down")
             saved.extend(records)
 
-        saved = []
-        self.assertRaises(OSError, self.subscribe().process_batches, save, max_records=3)
+        orders, saved = self.subscribe(), []
+        self.assertRaises(OSError, orders.process_batches, save, max_records=3)
         self.assertEqual((len(saved), self.broker.committed), (3, 3))
 
     def test_a_handler_may_be_async_and_may_close(self):
@@ -206,6 +207,7 @@ class HandlerSendsTest(unittest.IsolatedAsyncioTestCase):
         worker = self.connect().queue("jobs")
         worker.process(handle)
         self.assert_retried()
+        self.cluster.close()  # The queue has dealt with the failure, so closing does not raise it.
 
     async def test_an_async_worker_does_so_too(self):
         async def handle(delivery):

@@ -1,4 +1,6 @@
+import tempfile
 import unittest
+from pathlib import Path
 from unittest import mock
 
 import fakes  # noqa: F401  It silences the warnings.
@@ -6,7 +8,7 @@ import fakes  # noqa: F401  It silences the warnings.
 from lograft import LograftError, Security
 from lograft._connection import Connection
 from lograft._renewal import Renewal
-from lograft._security import with_current_token
+from lograft._security import SecurityFiles, with_current_token
 
 
 class RenewalTest(unittest.TestCase):
@@ -45,6 +47,20 @@ class RenewalTest(unittest.TestCase):
 
         self.assertIn("the provider is down", logs.output[0])
         self.assertEqual(len(self.check()), 2)
+
+    def test_files_that_are_being_replaced_leave_the_last_token_in_use(self):
+        with tempfile.TemporaryDirectory() as directory:
+            token = Path(directory, "token")
+            token.with_name("ca.crt").touch()
+            token.touch()
+            self.assertRaisesRegex(LograftError, "token is empty", SecurityFiles, directory)
+            token.write_text("first")
+            files, seen = SecurityFiles(directory), []
+            for content in "", "second\n":
+                token.write_text(content)
+                seen.append(files.current().token)
+
+        self.assertEqual(seen, ["first", "second"])
 
     def test_the_calls_beside_a_stream_use_the_credentials_that_were_accepted_last(self):
         with mock.patch("grpc.secure_channel") as channels:

@@ -1,4 +1,6 @@
+import threading
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import fakes  # noqa: F401  It silences the warnings.
@@ -43,6 +45,20 @@ class TransactionsTest(unittest.TestCase):
             opened.append(self.connection.open.call_count)
 
         self.assertEqual(opened, [1, 1, 2, 3])
+
+    def test_calls_with_one_id_do_not_overlap(self):
+        def call(*_):
+            running.append(None)
+            threading.Event().wait(0.02)
+            overlaps.append(len(running))
+            running.pop()
+            return WRITTEN
+
+        transactions, running, overlaps = self.scripted(), [], []
+        self.connection.open().call = call
+        with ThreadPoolExecutor(3) as threads:
+            list(threads.map(lambda _: transactions.write("id", MESSAGES, None), range(3)))
+        self.assertEqual(overlaps, [1, 1, 1])
 
     def test_a_transaction_that_wrote_nothing_is_repeated(self):
         transactions = self.scripted("NOT_ENOUGH_REPLICAS", WRITTEN)

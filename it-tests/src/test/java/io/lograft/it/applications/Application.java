@@ -184,7 +184,8 @@ final class Application implements AutoCloseable {
     }
 
     Duration timeSinceBegun(Job job) throws IOException {
-        Instant begun = Files.getLastModifiedTime(folder.resolve("fault-" + job.id())).toInstant();
+        Instant begun =
+                Files.getLastModifiedTime(folder.resolve("fault-" + job.id())).toInstant();
         return Duration.between(begun, Instant.now());
     }
 
