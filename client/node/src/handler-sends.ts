@@ -1,6 +1,6 @@
 // Tracks the sends that a handler begins, because its record may be settled or committed only after them.
 
-import { staysUnhandled } from "./unhandled-rejections";
+import { hasUnhandledError } from "./unhandled-rejections";
 
 /** Why a record has failed. It is wrapped, because a getter or a source of records may throw anything. */
 export interface Failure {
@@ -28,7 +28,7 @@ export class Send {
     const end = () => this.handlers.splice(0).forEach((handler) => handler.end(this));
     sent.then(end, async (error: unknown) => {
       if (this.handlers.length > 0) this.failure = { error };
-      if (await staysUnhandled(error)) this.isObserved = false;
+      if (await hasUnhandledError()) this.isObserved = false;
       end();
     });
     return new TrackedPromise(sent, this);

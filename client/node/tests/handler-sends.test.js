@@ -299,6 +299,8 @@ test("a failure that is passed on to a promise that nothing awaits fails its rec
     const handlers = [
       (send) => void Promise.all([send(), send()]),
       (send) => [1].forEach(async () => await send()),
+      (send) => void send().catch((cause) => { throw new Error("wrapped", { cause }); }),
+      (send) => void (async () => { try { await send(); } catch { throw new Error("replaced"); } })(),
       (send) => void (async () => { try { await send(); } catch {} })(),
     ];
     (async () => {
@@ -316,7 +318,7 @@ test("a failure that is passed on to a promise that nothing awaits fails its rec
 
   const { stdout } = spawnSync(process.execPath, ["-e", program], { cwd: __dirname, encoding: "utf8" });
 
-  assert.equal(stdout, `${REFUSED.code} 0 1\n${REFUSED.code} 0 1\nundefined 1 1\n`.repeat(2));
+  assert.equal(stdout, (`${REFUSED.code} 0 1\n`.repeat(4) + "undefined 1 1\n").repeat(2));
 });
 
 test("processBatches commits only the arrays before the one that has failed, even after a commit in the handler", async () => {
