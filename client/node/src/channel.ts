@@ -6,24 +6,24 @@ import {
   authorization,
   type FixedSecurity,
   identityOf,
-  readSecurity,
+  sameCertificates,
   type Security,
-  type SecuritySource,
   tlsOf,
   withToken,
 } from "./security";
+import type { SecurityReader } from "./security-reader";
 
 const OPTIONS = {
   "grpc.primary_user_agent": `lograft-node/${version}`,
-  // Pings notice a broker whose machine is gone.
-  "grpc.keepalive_time_ms": 5_000,
-  "grpc.keepalive_timeout_ms": 10_000,
   "grpc.max_receive_message_length": 128 << 20,
   // Node.js would take only 64 KiB in a round trip. The streams' own credit bounds the memory.
   "grpc-node.flow_control_window": 16 << 20,
   // A shared subchannel would keep the backoff of an earlier link.
   "grpc.use_local_subchannel_pool": 1,
 };
+
+// Pings notice a broker whose machine is gone.
+const PINGS = { "grpc.keepalive_time_ms": 5_000, "grpc.keepalive_timeout_ms": 10_000 };
 
 /** What one call needs to sign in. */
 export interface SignIn {
@@ -45,10 +45,11 @@ export class Channel {
 
   constructor(
     private readonly address: string,
-    private readonly source: SecuritySource,
+    private readonly reader: SecurityReader,
     private readonly useProxy: boolean,
+    private readonly sendsPings: boolean,
   ) {
-    this.#security = readSecurity(source);
+    this.#security = reader.lastUsable();
     this.#first = this.#client = this.#connect(this.#security);
   }
 
@@ -58,16 +59,12 @@ export class Channel {
 
   /** Reads the credentials again, and asks for the token if that is a function. Fails if they are unusable. */
   async current(): Promise<FixedSecurity | undefined> {
-    this.#refresh();
+    this.#use(this.reader.current());
     return this.#security && withToken(this.#security);
   }
 
   signIn(headers: Metadata, timeoutMs: number): SignIn {
-    try {
-      this.#refresh();
-    } catch {
-      // The files may be half written, so the call uses the last good ones. The renewal of streams warns if that lasts.
-    }
+    this.#use(this.reader.lastUsable());
     const security = this.#security;
     const signIn: SignIn = {
       client: this.#client,
@@ -99,9 +96,8 @@ export class Channel {
     if (this.#client !== this.#first) this.#client.close();
   }
 
-  #refresh(): void {
-    const [before, now] = [this.#security, readSecurity(this.source)];
-    if ((["ca", "certificate", "key"] as const).some((name) => String(before?.[name]) !== String(now?.[name]))) {
+  #use(now: Security | undefined): void {
+    if (!sameCertificates(this.#security, now)) {
       const replaced = this.#client;
       this.#client = this.#connect(now);
       // Its running calls still get their answers.
@@ -114,6 +110,7 @@ export class Channel {
     const [transport, tlsOptions] = security ? tlsOf(security, this.address) : [credentials.createInsecure(), {}];
     return new Client(this.address, transport, {
       ...OPTIONS,
+      ...(this.sendsPings && PINGS),
       ...tlsOptions,
       "grpc.enable_http_proxy": Number(this.useProxy),
     });

@@ -17,6 +17,7 @@ import { Worker } from "./worker";
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}$/;
 // close() is not recognised after a poll, or in a loop that gets its records through other code. So that wait has a limit.
 const LOOP_WAIT_MS = 10_000;
+const DIRECTORY_READ_MS = 1_000;
 
 export interface ConnectOptions {
   /** gRPC addresses, as an array or with commas. Default: LOGRAFT_BOOTSTRAP, or else localhost:7400. */
@@ -71,7 +72,16 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   const connection = new Connection(addresses, security, clientId, guarded(onWarning), useProxy, sessionMs, tracing);
   await findBroker(connection, connectTimeoutMs);
   if (discover) await followBrokers(connection);
+  if (typeof security === "string") followDirectory(connection);
   return new Cluster(connection, publishTimeoutMs, publishBufferBytes);
+}
+
+/** Keeps the last usable credentials up to date while the client is idle, so that they have not expired when it needs them. */
+function followDirectory(connection: Connection): void {
+  const reads = setInterval(
+    () => (connection.isClosed ? clearInterval(reads) : connection.security.lastUsable()),
+    DIRECTORY_READ_MS,
+  ).unref();
 }
 
 /** The package warns in the middle of its work, which an error of the application's function must not break off. */

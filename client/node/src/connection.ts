@@ -11,7 +11,8 @@ import type { LogServiceDefinition } from "./generated/lograft/v1/LogService";
 import type { MetadataServiceDefinition } from "./generated/lograft/v1/MetadataService";
 import { type Destination, RelayedCall } from "./relay";
 import { Renewal, TICKET_HEADER } from "./renewal";
-import { identityOf, type SecuritySource } from "./security";
+import { type FixedSecurity, identityOf, type SecuritySource } from "./security";
+import { SecurityReader } from "./security-reader";
 import { QueuedStream } from "./stream";
 import { DEFAULT_TIMEOUTS } from "./timeouts";
 
@@ -44,22 +45,26 @@ export class Link {
   readonly #renewal: Renewal;
   readonly #headers = new Metadata();
   readonly #calls = new Set<{ cancel(): void }>();
-  #promisesHeartbeats = false;
   #isClosed = false;
 
   constructor(
     readonly address: string,
-    private readonly security: SecuritySource,
+    private readonly security: SecurityReader,
     private readonly clientId: string,
     private readonly useProxy: boolean,
     /** The brokers of any other cluster refuse this link's calls. Empty allows all. */
     private readonly clusterId = "",
     private readonly sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
     private readonly warn: (message: string) => void = console.warn,
+    /**
+     * The owner sends heartbeats and watches for a lost broker, so the link sends no pings. The broker ends the streams
+     * if the link is silent for the session timeout.
+     */
+    private readonly promisesHeartbeats = false,
   ) {
     this.#headers.set("lograft-client-id", clientId);
     if (clusterId) this.#headers.set("lograft-target-cluster", clusterId);
-    this.#channel = new Channel(address, security, useProxy);
+    this.#channel = new Channel(address, security, useProxy, !promisesHeartbeats);
     const identity = async () => identityOf(await this.#channel.current());
     const renew = (tickets: string[]) => this.call(logService.RenewCredentials, { tickets }, PROBE_TIMEOUT_MS);
     this.#renewal = new Renewal({ identity, renew }, warn);
@@ -106,23 +111,19 @@ export class Link {
   streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
     const { address, security, clientId, useProxy, clusterId, sessionTimeoutMs } = this;
     // The thread reads a directory itself, so that it renews the stream even while the main thread is busy.
-    const isDirectory = typeof security === "string";
-    const given = isDirectory ? Promise.resolve(security) : this.#channel.current();
-    const destination = { address, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path };
+    const directory = typeof security.source === "string" ? security.source : undefined;
+    const given =
+      directory === undefined ? this.#channel.current() : Promise.resolve(security.lastUsable() as FixedSecurity);
+    const destination = { address, directory, clientId, useProxy, clusterId, sessionTimeoutMs, path: method.path };
     const call = new RelayedCall(
       given.then((fixed) => ({ ...destination, security: fixed })),
       method,
     );
     call.on("warning", this.warn).on("ticket", (ticket: string, used: Destination["security"]) => {
-      if (typeof used !== "string") this.#renewUntilEnd(call, ticket, identityOf(used));
+      if (directory === undefined) this.#renewUntilEnd(call, ticket, identityOf(used));
     });
     this.#calls.add(call);
     return new QueuedStream(call, address);
-  }
-
-  /** Lets the broker end the later streams if this link sends nothing for the session timeout. */
-  promiseHeartbeats(): void {
-    this.#promisesHeartbeats = true;
   }
 
   duplex<Request, Response>(
@@ -132,7 +133,7 @@ export class Link {
     const { path, requestSerialize, responseDeserialize } = method;
     const signIn = this.#signIn(timeoutMs);
     const { client, metadata, options } = signIn;
-    if (this.#promisesHeartbeats) metadata.set("lograft-heartbeats", String(this.sessionTimeoutMs));
+    if (this.promisesHeartbeats) metadata.set("lograft-heartbeats", String(this.sessionTimeoutMs));
     const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata, options);
     this.#calls.add(call);
     call.on("status", () => this.#calls.delete(call));
@@ -170,18 +171,20 @@ export class Connection {
   isOutdated = true;
   /** The cluster whose brokers were learned. */
   clusterId = "";
+  readonly security: SecurityReader;
   /** The first is the one in use. */
   #addresses: readonly string[];
 
   constructor(
     readonly listed: readonly string[],
-    private readonly security: SecuritySource,
+    security: SecuritySource,
     private readonly clientId: string,
     readonly warn: (message: string) => void,
     private readonly useProxy = false,
     readonly sessionTimeoutMs = DEFAULT_TIMEOUTS.sessionTimeoutMs,
     readonly tracing = true,
   ) {
+    this.security = new SecurityReader(security);
     this.#addresses = listed;
   }
 

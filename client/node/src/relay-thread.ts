@@ -16,6 +16,8 @@ import {
 } from "./relay";
 import { TICKET_HEADER } from "./renewal";
 import type { Security } from "./security";
+import { SecurityReader } from "./security-reader";
+import { SilenceWatch } from "./silence-watch";
 
 // A main thread that has not seen a failure after this time is blocked, and cannot report it.
 const BLOCKED_MS = 2_000;
@@ -34,21 +36,21 @@ parentPort?.on("message", (order: Order) => {
 });
 
 function relay(
-  { address, security, clientId, useProxy, clusterId, sessionTimeoutMs, path }: Destination,
+  { address, directory, security, clientId, useProxy, clusterId, sessionTimeoutMs, path }: Destination,
   port: MessagePort,
 ): void {
   const post = (message: FromThread) => port.postMessage(message);
   // Buffers arrive in a thread as plain arrays.
   const restored = ([name, value]: [string, unknown]) => [name, value instanceof Uint8Array ? bufferOf(value) : value];
-  const credentials =
-    security && typeof security === "object"
-      ? (Object.fromEntries(Object.entries(security).map(restored)) as Security)
-      : security;
-  const link = new Link(address, credentials, clientId, useProxy, clusterId, sessionTimeoutMs, (warning) =>
-    post({ warning }),
-  );
-  link.promiseHeartbeats();
+  const credentials = security && (Object.fromEntries(Object.entries(security).map(restored)) as Security);
+  const reader = new SecurityReader(directory ?? credentials, credentials);
+  const warn = (warning: string) => post({ warning });
+  const link = new Link(address, reader, clientId, useProxy, clusterId, sessionTimeoutMs, warn, true);
   const call = link.duplex({ path, requestSerialize: same, responseDeserialize: same });
+  const watch = new SilenceWatch(
+    () => link.probe(Infinity),
+    (details) => finish({ code: status.UNAVAILABLE, details }),
+  );
   let heartbeat = heartbeatOf(path);
   let heartbeats: NodeJS.Timeout | undefined;
   let report: NodeJS.Timeout | undefined;
@@ -78,6 +80,7 @@ function relay(
     for (const ticket of headers.get(TICKET_HEADER)) post({ ticket: String(ticket) });
   });
   call.on("data", (response: Buffer) => {
+    watch.heard({ isHeartbeat: isAnswered && response.length === 0 });
     if (!isAnswered) heartbeat = heartbeatOf(path, response);
     // The answers to heartbeats would pile up behind a handler that hangs.
     else if (response.length === 0) return;
@@ -97,6 +100,7 @@ function relay(
     isFinished = true;
     post({ code, details, rich: metadata?.get(DETAILS)[0] as Buffer | undefined });
     clearInterval(heartbeats);
+    watch.stop();
     link.close();
     if (code === status.OK || code === status.CANCELLED) port.close();
     else

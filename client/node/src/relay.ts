@@ -12,8 +12,10 @@ export const DETAILS = "grpc-status-details-bin";
 /** What the thread needs to open a call. */
 export interface Destination {
   address: string;
-  /** A directory, or the credentials with which the call begins. */
-  security: string | FixedSecurity | undefined;
+  /** The security directory, if the credentials come from one. */
+  directory: string | undefined;
+  /** The last usable credentials. */
+  security: FixedSecurity | undefined;
   clientId: string;
   useProxy: boolean;
   clusterId: string;

@@ -67,6 +67,14 @@ export function identityOf(security: FixedSecurity | undefined): string {
   return security ? `${authorization(security)} ${String(security.certificate)}` : "";
 }
 
+export function sameCertificates(one: Security | undefined, other: Security | undefined): boolean {
+  return (["ca", "certificate", "key"] as const).every((name) => String(one?.[name]) === String(other?.[name]));
+}
+
+export function unusableDirectory(directory: string, cause: unknown): LograftError {
+  return new LograftError("INVALID_CONFIG", `${directory} is not a usable security directory: ${String(cause)}`);
+}
+
 /** The content without a byte order mark. Windows' PowerShell writes UTF-16. */
 function text(file: string): string {
   const bytes = readFileSync(file);
@@ -77,12 +85,17 @@ function text(file: string): string {
 /** Reads a directory that `lograft security` wrote, as the option --security does. */
 export function readDirectory(directory: string): Security {
   const has = (name: string) => existsSync(join(directory, name));
-  const read = (name: string) => (has(name) ? text(join(directory, name)) : undefined);
+  const content = (name: string) => {
+    const found = text(join(directory, name));
+    if (found === "") throw new Error(`the file ${name} is empty`);
+    return found;
+  };
+  const read = (name: string) => (has(name) ? content(name) : undefined);
   const line = (name: string) => read(name)?.split(/\r?\n/)[0];
   try {
     const own = has("tls.crt") ? "tls" : "admin";
     return {
-      ca: text(join(directory, "ca.crt")),
+      ca: content("ca.crt"),
       user: has("password") ? line("user") : undefined,
       password: line("password"),
       token: line("token"),
@@ -90,7 +103,7 @@ export function readDirectory(directory: string): Security {
       key: read(`${own}.key`),
     };
   } catch (error) {
-    throw new LograftError("INVALID_CONFIG", `${directory} is not a usable security directory: ${String(error)}`);
+    throw unusableDirectory(directory, error);
   }
 }
 

@@ -1,6 +1,9 @@
 const assert = require("node:assert/strict");
 const { spawn } = require("node:child_process");
+const { generateKeyPairSync } = require("node:crypto");
 const { once } = require("node:events");
+const { rmSync } = require("node:fs");
+const { join } = require("node:path");
 const { describe, it, test } = require("node:test");
 const { connect } = require("../dist");
 const { Connection, logService } = require("../dist/connection");
@@ -22,6 +25,48 @@ const SOURCES = {
     return [directory, () => use("second")];
   },
 };
+
+/** Each leaves a directory as it is in the middle of a replacement. */
+const HALF_REPLACED = {
+  "a new key beside the old certificate": ({ read, write }) => write("tls.key", read("second.key")),
+  "a key of another type beside the old certificate": ({ write }) =>
+    write("tls.key", generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" })),
+  "an empty token file": ({ write }) => write("token", ""),
+  "a missing token file": ({ directory }) => rmSync(join(directory, "token")),
+  "an empty ca.crt": ({ write }) => write("ca.crt", ""),
+};
+
+for (const [name, replaceHalf] of Object.entries(HALF_REPLACED)) {
+  test(`new connections use the last usable credentials while the directory has ${name}`, async (context) => {
+    const asksForCertificate = name.includes("certificate");
+    const broker = await secureBroker(context, { asksForCertificate });
+    if (asksForCertificate) SOURCES["a certificate in a directory"](broker);
+    const cluster = await connect({
+      brokers: broker.address,
+      security: broker.directory,
+      discover: false,
+      onWarning() {},
+    });
+    context.after(() => cluster.close());
+
+    replaceHalf(broker);
+
+    await cluster.transact("id", [{ topic: "ledger", value: "x" }]);
+    const opened = broker.streams.length;
+    await Promise.race([cluster.queue("billing").process(() => {}), until(() => broker.streams.length > opened)]);
+    assert.deepEqual([broker.transactedAs, broker.streams[opened].credential], ["first", "first"]);
+  });
+}
+
+test("connect names an empty token file", async (context) => {
+  const { address, directory, write } = await secureBroker(context);
+  write("token", "");
+
+  await assert.rejects(connect({ brokers: address, security: directory }), {
+    code: "INVALID_CONFIG",
+    message: /lograft-security-.* the file token is empty/,
+  });
+});
 
 // These tests wait for the check that comes once a second, so they run side by side.
 describe("renewal", { concurrency: true }, () => {
@@ -45,6 +90,23 @@ describe("renewal", { concurrency: true }, () => {
       assert.ok(streams.every(({ isQuiet }) => isQuiet));
     });
   }
+
+  it("a worker's stream continues after a GOAWAY, for longer than gRPC would wait with a ping", async (context) => {
+    const broker = await secureBroker(context);
+    const link = new Connection([broker.address], broker.directory, "test", () => {}, false, 6_000).open();
+    context.after(() => link.close());
+    const stream = link.streamWithHeartbeats(logService.Work);
+    stream.send({});
+    await until(() => broker.streams.length === 1);
+    const [opened] = broker.streams;
+    opened.call.on("data", () => opened.call.write({}));
+
+    broker.sendGoAway();
+
+    // A heartbeat comes once a second.
+    for (let count = 1; count <= 8; count++) await until(() => opened.requests >= count || stream.failure);
+    assert.equal(stream.failure, undefined);
+  });
 
   it("a worker's stream is renewed from a directory while the event loop is blocked", async (context) => {
     const broker = await secureBroker(context);

@@ -32,12 +32,12 @@ exports.secureBroker = async (context, { asksForCertificate = false } = {}) => {
       ? call.getAuthContext().sslPeerCertificate.subject.CN
       : call.metadata.get("authorization")[0].slice(7);
   const stream = (call) => {
-    const opened = { call, credential: userOf(call), isOpen: true };
+    const opened = { call, credential: userOf(call), isOpen: true, requests: 0 };
     const headers = new Metadata();
     headers.set("lograft-renewal-ticket", String(broker.streams.push(opened) - 1));
     call.sendMetadata(headers);
     call.on("cancelled", () => (opened.isOpen = false));
-    call.on("end", () => call.end()).resume();
+    call.on("end", () => call.end()).on("data", () => opened.requests++);
   };
   const RenewCredentials = (call, answer) => {
     broker.renewals++;
@@ -49,6 +49,7 @@ exports.secureBroker = async (context, { asksForCertificate = false } = {}) => {
 
   const server = new Server();
   context.after(() => server.forceShutdown());
+  broker.sendGoAway = () => server.tryShutdown(() => {});
   server.addService(logService, { Publish: stream, Subscribe: stream, Work: stream, RenewCredentials, Transact });
   const clients = asksForCertificate ? Buffer.concat([read("first.crt"), read("second.crt")]) : null;
   const tls = ServerCredentials.createSsl(

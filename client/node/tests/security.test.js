@@ -9,6 +9,7 @@ const { join } = require("node:path");
 const { test } = require("node:test");
 const { Link } = require("../dist/connection");
 const { readDirectory } = require("../dist/security");
+const { SecurityReader } = require("../dist/security-reader");
 
 test("files are read as Windows saves them", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "lograft-security-"));
@@ -37,7 +38,7 @@ async function probeByAddress(context, names) {
     stream.respond({ "content-type": "application/grpc", "grpc-status": "0" }, { endStream: true });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const link = new Link(`127.0.0.1:${server.address().port}`, { ca: cert }, "test", false);
+  const link = new Link(`127.0.0.1:${server.address().port}`, new SecurityReader({ ca: cert }), "test", false);
   try {
     await link.probe(Infinity);
     return serverName;

@@ -2,6 +2,7 @@ const assert = require("node:assert/strict");
 const { test } = require("node:test");
 const { Server, ServerCredentials, status } = require("@grpc/grpc-js");
 const { Link, logService } = require("../dist/connection");
+const { SecurityReader } = require("../dist/security-reader");
 const { toWire } = require("../dist/records");
 const { Retry, Worker } = require("../dist/worker");
 const { scriptedConnection, until } = require("./fakes");
@@ -138,7 +139,7 @@ test("a stream on its own thread promises heartbeats, and passes on responses an
   const port = await new Promise((resolve) =>
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, bound) => resolve(bound)),
   );
-  const link = new Link(`127.0.0.1:${port}`, undefined, "test");
+  const link = new Link(`127.0.0.1:${port}`, new SecurityReader(undefined), "test");
   context.after(() => link.close());
   const answers = async (credit) => {
     const stream = link.streamWithHeartbeats(logService.Work);
