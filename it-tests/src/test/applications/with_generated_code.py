@@ -5,6 +5,7 @@ The suite saves the loops beside this file. Only their names, their timeouts and
 
 import os
 import queue
+import random
 import re
 import sys
 import threading
@@ -18,7 +19,8 @@ from lograft.v1 import log_service_pb2 as log
 from lograft.v1 import log_service_pb2_grpc as services
 
 role, name, instance = sys.argv[1:]
-address, options = os.environ["LOGRAFT_BOOTSTRAP"], [("grpc.enable_http_proxy", 0)]
+# A channel takes one address. After a failure the suite starts the program again, which then tries any broker.
+address, options = random.choice(os.environ["LOGRAFT_BOOTSTRAP"].split(",")), [("grpc.enable_http_proxy", 0)]
 security = Path(os.environ["LOGRAFT_SECURITY"]) if "LOGRAFT_SECURITY" in os.environ else None
 
 

@@ -96,6 +96,7 @@ public final class SdkApplicationMain {
                     handleAndWrite(List.of(record));
                 }
             }
+            consumer.commit();
         }
     }
 
