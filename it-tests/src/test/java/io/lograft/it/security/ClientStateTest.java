@@ -327,10 +327,15 @@ final class ClientStateTest {
                 }
             }
         }
-        assertThat(Prometheus.get("http://" + broker.httpAddress(1) + "/metrics")
-                        .lines()
-                        .filter(line -> line.startsWith("lograft_client_requests")))
-                .hasSizeBetween(1, 101);
+        Eventually.holds(Operator.WAIT, "the broker has sampled its clients", () -> clientSeriesCount() > 0);
+        assertThat(clientSeriesCount()).isLessThanOrEqualTo(101);
+    }
+
+    private long clientSeriesCount() throws Exception {
+        return Prometheus.get("http://" + broker.httpAddress(1) + "/metrics")
+                .lines()
+                .filter(line -> line.startsWith("lograft_client_requests"))
+                .count();
     }
 
     /** Sends so many requests, and counts their answers. */
