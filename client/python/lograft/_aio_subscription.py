@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import functools
-import inspect
 import operator
 import queue
 import time
@@ -14,7 +13,7 @@ from concurrent.futures import Future
 from typing import Any, Concatenate, ParamSpec, TypeVar, overload
 
 from . import _subscription
-from ._handling import CALLED_BY, UnusableHandler, check_handler, finished, let_tasks_begin, may_tasks_wait
+from ._handling import CALLED_BY, check_handler, check_result, finished, let_tasks_begin, may_tasks_wait
 from ._records import Message, Partition, Record
 from ._thread_pool import ThreadPool, run_into
 
@@ -195,8 +194,8 @@ class Subscription:
             none: list[Record] = []
             try:
                 while True:
-                    if may_tasks_wait():
-                        await let_tasks_begin()
+                    if may_tasks_wait():  # As let_tasks_begin, without a coroutine for each record.
+                        await asyncio.sleep(0)
                     if self._closing is not None:
                         break
                     self._task = asyncio.current_task()
@@ -281,6 +280,4 @@ def _make_calls(calls: deque[Callable[[], None]]) -> None:
 
 
 async def _handled(result: object) -> None:
-    result = await finished(result)
-    if inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise UnusableHandler()
+    check_result(await finished(result))

@@ -57,6 +57,11 @@ def check_handler(handler: Callable[[Any], object]) -> None:
         raise UnusableHandler()
 
 
+def check_result(result: object) -> None:
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise UnusableHandler()
+
+
 class Handling:
     """One handler, for use by several threads. All its coroutines share one event loop, as asyncio's clients need."""
 
@@ -90,8 +95,7 @@ class Handling:
         result = self._handler(argument)
         while inspect.isawaitable(result) or isinstance(result, Future):
             result = (result if isinstance(result, Future) else self._on_loop(result)).result()
-        if inspect.isgenerator(result) or inspect.isasyncgen(result):
-            raise UnusableHandler()
+        check_result(result)
 
     def close(self) -> None:
         """Ends the event loop, after the last call."""

@@ -152,7 +152,7 @@ class Subscription:
         :param transactional_id: each running process needs its own. By default it is the group's name with a random suffix.
         """
         transactional_id, function = id_and_function(transactional_id, function)
-        if not self._start.group or max_records < 1:
+        if not self._has_group or max_records < 1:
             raise ValueError("transform needs a group, and max_records of at least 1")
         if self._owner is not None:
             raise ValueError("a subscription is read only once; subscribe again")
@@ -169,7 +169,7 @@ class Subscription:
 
         In a handler of :meth:`process` or :meth:`process_batches`, it commits only the earlier records.
         """
-        if not self._start.group or self._owner is None or self._has_dropped_current:
+        if not self._has_group or self._owner is None or self._has_dropped_current:
             raise ValueError("commit needs a group, and is called inside the loop or after a poll")
         # The application holds no record while there is no stream.
         if (stream := self._stream) is not None:
@@ -240,7 +240,7 @@ class Subscription:
 
     def _give_up_partitions(self, stream: SubscribeStream) -> None:
         try:
-            if self._start.group and stream.has_failed:
+            if self._has_group and stream.has_failed:
                 self._reading.on_stream_end()
             elif self._reading.assigned:
                 self._callbacks.on_revoke(self.assignment())
@@ -389,7 +389,7 @@ class Subscription:
             if now >= deadline:
                 break
             # Without a group, a seek or a pause would wait for the partitions.
-            if self._start.group or self._reading.assigned:
+            if self._has_group or self._reading.assigned:
                 self._while_waiting()
             wait = min(TICK, deadline - now)
         return []
@@ -427,7 +427,7 @@ class Subscription:
         self._raise_send_failure()
 
     def _show_progress(self, now: float) -> None:
-        if self._pace.is_progress_due(now) and self._start.group and self._stream is not None:
+        if self._pace.is_progress_due(now) and self._has_group and self._stream is not None:
             self._reading.commit()
             if self._reading.holds_credit:
                 self._stream.show_progress()
@@ -495,7 +495,7 @@ class Subscription:
         ):
             if is_used:
                 raise _unsupported(name, stream)
-        return was_expected or not self._start.group or self._start.release_timeout_ms > 0
+        return was_expected or not self._has_group or self._start.release_timeout_ms > 0
 
     def _on_failure(self, error: LograftError) -> None:
         """Reports at once what the owner would notice only when its handler returns."""
@@ -518,7 +518,7 @@ class Subscription:
 
     def _choose(self, call: str, partitions: Iterable[Partition] | None) -> set[Partition]:
         """Checks the partitions of a call. Without a group they are assigned at once, so the call may precede the loop."""
-        if not self._start.group and not self._is_inside:
+        if not self._has_group and not self._is_inside:
             self._await_assignment()
         if self._stream is not None and self._stream.is_old:
             raise _unsupported(call, self._stream)
@@ -556,7 +556,7 @@ class Subscription:
             if not self._reading.await_sends(timeout):
                 LOG.warning("records are delivered again, because what their handlers have published is not written yet")
             self._reading.commit()
-            if self._start.group:
+            if self._has_group:
                 stream.leave(self._reading, min(timeout, _CLOSE_TIMEOUT))
         except LograftError as error:
             LOG.warning("the last offsets may not be committed: %s", error)
