@@ -8,6 +8,7 @@ from unittest import mock
 
 from fake_broker import FakeBroker
 from fakes import ScriptedConnection
+from readers import by_polls, in_a_loop
 from test_liveness import ASSIGNED, STARTED, WAIT, serves
 from test_positions import REVOKED
 from test_publisher import answers
@@ -18,17 +19,6 @@ from lograft import Cluster, LograftError, aio
 
 def result_of(record):
     return "refused" if record.offset == 3 else str(record.offset)
-
-
-def in_a_loop(orders, handle):
-    for record in orders:
-        handle(record)
-
-
-def by_polls(orders, handle):
-    while not orders.has_ended:
-        for record in orders.poll(WAIT, 1):
-            handle(record)
 
 
 WAYS_TO_READ = {

@@ -14,6 +14,7 @@ import unittest
 from unittest import mock
 
 from fake_broker import FakeBroker
+from readers import by_polls, in_a_loop
 
 import lograft
 from lograft import Message, aio
@@ -173,14 +174,8 @@ class InterruptTest(unittest.TestCase):
         self.assertLessEqual({str(each) for each in range(broker.committed)}, set(broker.written))
 
     def test_reading(self):
-        def loop(orders, handle):
-            for record in orders:
-                handle(record)
-
         def poll(orders, handle):
-            while not orders.has_ended:
-                for record in orders.poll(HANG_SECONDS, 2):
-                    handle(record)
+            by_polls(orders, handle, 2)
 
         def in_batches(orders, handle):
             orders.process_batches(lambda records: [handle(each) for each in records], max_records=2)
@@ -195,7 +190,7 @@ class InterruptTest(unittest.TestCase):
                 read(cluster.subscribe("orders", group="billing", until_end=True), handle)
             self.assert_reading_is_resumed(broker, cluster, handled)
 
-        for read in loop, poll, in_batches:
+        for read in in_a_loop, poll, in_batches:
             with self.subTest(read.__name__):
                 self.at_each_line(lambda *arguments, read=read: story(*arguments, read))
 
