@@ -173,7 +173,7 @@ final class ConsumerProcessLoop {
         }
     }
 
-    private static RuntimeException unchecked(Throwable failure) {
+    static RuntimeException unchecked(Throwable failure) {
         return failure instanceof RuntimeException known ? known : new CompletionException(failure);
     }
 

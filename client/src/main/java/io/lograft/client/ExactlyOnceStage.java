@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -144,8 +143,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
             sends.awaitUninterruptibly();
             return count;
         } catch (ExecutionException failed) {
-            Throwable cause = FutureErrors.unwrap(failed);
-            throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
+            throw ConsumerProcessLoop.unchecked(FutureErrors.unwrap(failed));
         }
     }
 
