@@ -28,7 +28,7 @@
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
-#   make bench            Lograft beside Kafka in 40 minutes; writes the manual's tables and plots (bench/run --help says what can be set)
+#   make bench            Lograft beside Kafka in 50 minutes; writes the manual's tables and plots (bench/run --help says what can be set)
 #   make bench-production the same for TLS, groups at the tail, faulty disks, a restart and memory, in 45 minutes
 #   make bench-aims       the ratios to Kafka that the project aims for
 #   make bench-SUBJECT    one subject: clients compact console counts endurance failover healing join kafka keyed many mirror overload

@@ -1,5 +1,6 @@
 package io.lograft.bench.cases;
 
+import io.lograft.bench.cases.ThroughputBenchmarks.Round;
 import io.lograft.bench.cluster.BenchCluster.DiskFault;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.load.BenchPayload;
@@ -154,7 +155,9 @@ public record BenchCaseCatalog(BenchOptions options) {
                         .unsteady(),
                 tail("TLS, ", TLS),
                 BenchCase.of(
-                        "TLS, write 1 KiB", TLS, trial -> ThroughputBenchmarks.write(trial, BenchPayload.KIB, "none")),
+                        "TLS, write 1 KiB",
+                        TLS,
+                        trial -> ThroughputBenchmarks.write(trial, BenchPayload.KIB, "none", Round.SHORT)),
                 BenchCase.of("TLS, read 1 KiB, one group", TLS, trial -> ThroughputBenchmarks.read(trial, 1)),
                 keyed("TLS, keyed", TLS, 1_000, 100),
                 faultyDisk(DiskFault.SLOW, "commit"),
@@ -173,6 +176,8 @@ public record BenchCaseCatalog(BenchOptions options) {
     private List<BenchCase> aims() {
         return List.of(
                 writeKeyed(),
+                sustainedKeyed(),
+                withKafkaClient(writeLargeBatches()),
                 write("1 KiB, lz4", BenchPayload.KIB, "lz4"),
                 write("1 KiB, zstd", BenchPayload.KIB, "zstd"),
                 withKafkaClient(atRate(HEADLINE_RATE)),
@@ -212,15 +217,17 @@ public record BenchCaseCatalog(BenchOptions options) {
     }
 
     private static List<BenchCase> bulk() {
-        BenchCase plain = write("1 KiB", BenchPayload.KIB, "none");
+        BenchCase plain = writeLargeBatches();
         return List.of(
                 writeKeyed().withKafkaFsync(),
+                sustainedKeyed(),
                 kafkaClient(
                         "write keyed, neither fsyncs",
                         THREE,
                         trial -> ThroughputBenchmarks.writeKeyed(
-                                trial, trial.brokers().flushModeSettings("os"))),
-                plain.withKafkaFsync().withRounds(5),
+                                trial, trial.brokers().flushModeSettings("os"), Round.SHORT)),
+                plain.withKafkaFsync(),
+                sustainedLargeBatches(),
                 write("200 B", BenchPayload.SMALL, "none").withKafkaFsync().warmedBy(plain.load()),
                 write("1 KiB, lz4", BenchPayload.KIB, "lz4").withKafkaFsync(),
                 write("1 KiB, zstd", BenchPayload.KIB, "zstd").withKafkaFsync(),
@@ -230,12 +237,33 @@ public record BenchCaseCatalog(BenchOptions options) {
     }
 
     private static BenchCase writeKeyed() {
-        return kafkaClient("write keyed", THREE, trial -> ThroughputBenchmarks.writeKeyed(trial, Map.of()))
+        return kafkaClient("write keyed", THREE, trial -> ThroughputBenchmarks.writeKeyed(trial, Map.of(), Round.SHORT))
                 .withRounds(5);
     }
 
+    private static BenchCase writeLargeBatches() {
+        return write("1 KiB", BenchPayload.KIB, "none").withRounds(5);
+    }
+
     private static BenchCase write(String name, BenchPayload payload, String codec) {
-        return BenchCase.of("write " + name, THREE, trial -> ThroughputBenchmarks.write(trial, payload, codec));
+        return BenchCase.of(
+                "write " + name, THREE, trial -> ThroughputBenchmarks.write(trial, payload, codec, Round.SHORT));
+    }
+
+    private static BenchCase sustainedKeyed() {
+        return kafkaClient(
+                        "write keyed for 25 s",
+                        THREE,
+                        trial -> ThroughputBenchmarks.writeKeyed(trial, Map.of(), Round.SUSTAINED))
+                .warmedBy(writeKeyed().load());
+    }
+
+    private static BenchCase sustainedLargeBatches() {
+        return kafkaClient(
+                        "write 1 KiB for 25 s",
+                        THREE,
+                        trial -> ThroughputBenchmarks.write(trial, BenchPayload.KIB, "none", Round.SUSTAINED))
+                .warmedBy(writeLargeBatches().load());
     }
 
     /** Returns cases at rising rates. Each system runs those up to the README's rate, and the others until it cannot keep up. */

@@ -30,17 +30,33 @@ final class ThroughputBenchmarks {
 
     private static final int KEYED_PARTITIONS = 48;
 
-    /** It bounds what a round puts on the disk, however fast the machine is. */
-    private static final long WRITTEN_BYTES_MAX = 1L << 30;
-
-    private static final long KIB_RECORDS_MAX = WRITTEN_BYTES_MAX >> 10;
-
     /** Lograft waits for 20 idle seconds, and the JVM trims the C library's memory every ten. */
     private static final int REST_SECONDS = 33;
 
+    /** How long a round of writes lasts. */
+    enum Round {
+        /** Kafka's records need not reach the disk in this time. */
+        SHORT(3, 4, 1L << 30),
+
+        /** The kernel has to write Kafka's records during the round, as it does in production. */
+        SUSTAINED(25, 25, 6L << 30);
+
+        private final int largeBatchSeconds;
+        private final int keyedSeconds;
+
+        /** It bounds what a round puts on the disk for each replica, however fast the machine is. */
+        private final long bytesMax;
+
+        Round(int largeBatchSeconds, int keyedSeconds, long bytesMax) {
+            this.largeBatchSeconds = largeBatchSeconds;
+            this.keyedSeconds = keyedSeconds;
+            this.bytesMax = bytesMax;
+        }
+    }
+
     private ThroughputBenchmarks() {}
 
-    static void write(BenchTrial trial, BenchPayload payload, String codec) throws Exception {
+    static void write(BenchTrial trial, BenchPayload payload, String codec, Round round) throws Exception {
         String topic = trial.newTopic(PARTITIONS, Map.of());
         BenchClientAdapter.Writer writer =
                 trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE.with(codec)));
@@ -48,12 +64,12 @@ final class ThroughputBenchmarks {
         trial.meter(() -> MaxThroughputLoad.write(
                 writer,
                 payload::value,
-                WRITTEN_BYTES_MAX / payload.value(0).length,
-                trial.options().time(3)));
+                round.bytesMax / payload.value(0).length,
+                trial.options().time(round.largeBatchSeconds)));
     }
 
     /** Writes as most applications do: with keys, to many partitions, and with the defaults of Kafka's producer. */
-    static void writeKeyed(BenchTrial trial, Map<String, String> settings) throws Exception {
+    static void writeKeyed(BenchTrial trial, Map<String, String> settings, Round round) throws Exception {
         String topic = trial.newTopic(KEYED_PARTITIONS, settings);
         BenchClientAdapter.Writer writer =
                 trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.DEFAULT));
@@ -64,8 +80,8 @@ final class ThroughputBenchmarks {
                 writer,
                 keys,
                 BenchPayload.KIB::value,
-                KIB_RECORDS_MAX,
-                trial.options().time(4)));
+                round.bytesMax >> 10,
+                trial.options().time(round.keyedSeconds)));
     }
 
     /**
@@ -111,7 +127,7 @@ final class ThroughputBenchmarks {
         BenchClientAdapter.Writer writer =
                 trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE));
         TailReadingLoad load = new TailReadingLoad(writer, groups);
-        trial.meter(() -> load.run(KIB_RECORDS_MAX, trial.options().time(4)));
+        trial.meter(() -> load.run(Round.SHORT.bytesMax >> 10, trial.options().time(4)));
     }
 
     /** Measures the resident memory: its peak so far, after a fixed number of records, and after a rest. */

@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Starts, stops and injects faults into the broker processes of one benchmark cluster, on loopback. Brokers have the
@@ -135,6 +137,24 @@ public abstract class BenchCluster implements Closeable {
         return directory;
     }
 
+    /** Waits until the running brokers have removed the folders of these deleted topics, which may hold gigabytes. */
+    public final void awaitDeletionOf(Set<String> deleted) throws Exception {
+        for (int id : ids()) {
+            for (String topic : deleted) {
+                BenchWait.await(
+                        "broker " + id + " has removed the files of " + topic,
+                        () -> !processes.get(id).isAlive() || !hasFolderOf(id, topic));
+            }
+        }
+    }
+
+    /** Both systems rename a partition's folder to end in {@code -delete} before they remove it. */
+    private boolean hasFolderOf(int id, String topic) throws IOException {
+        try (Stream<Path> folders = Files.list(logDirectory(id))) {
+            return folders.anyMatch(folder -> folder.getFileName().toString().matches(topic + "-\\d+(\\..*-delete)?"));
+        }
+    }
+
     public final List<Long> pids() {
         return processes.values().stream()
                 .filter(Process::isAlive)
@@ -215,6 +235,10 @@ public abstract class BenchCluster implements Closeable {
             ports.put(listener + id, workbench.freePort());
         }
         return ports.get(listener + id);
+    }
+
+    final Path logDirectory(int id) {
+        return directory.resolve("log-" + id);
     }
 
     final Path settingsFile(int id) {

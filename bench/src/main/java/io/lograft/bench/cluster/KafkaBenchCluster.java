@@ -36,7 +36,7 @@ public final class KafkaBenchCluster extends BenchCluster {
                 "inter.broker.listener.name=" + protocol,
                 "listeners=" + protocol + "://" + bound("kafka", id) + ",CONTROLLER://" + bound("raft", id),
                 "advertised.listeners=" + protocol + "://" + advertised("kafka", id),
-                "log.dirs=" + directory.resolve("log-" + id),
+                "log.dirs=" + logDirectory(id),
                 "offsets.topic.replication.factor=" + shape.replicas(),
                 "transaction.state.log.replication.factor=" + shape.replicas(),
                 "transaction.state.log.min.isr=" + inSyncMin,

@@ -39,7 +39,7 @@ public final class LograftBenchCluster extends BenchCluster {
                 "advertised.listeners=kafka://" + advertised("kafka", id),
                 "metadata.voters=" + voters(),
                 "metadata.dir=" + directory.resolve("metadata-" + id),
-                "log.dirs=" + directory.resolve("log-" + id)));
+                "log.dirs=" + logDirectory(id)));
         if (hasTls()) {
             lines.add("security.dir=" + certificateFiles(id));
         }

@@ -10,19 +10,23 @@ import java.util.Optional;
  */
 public record BenchAim(String caseName, String figure, String system, double ratio) {
     static final List<BenchAim> ALL = List.of(
-            new BenchAim("write keyed", BenchSample.RATE, BenchSample.KAFKA_CLIENT, 1),
-            new BenchAim("write keyed", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.75),
+            new BenchAim("write keyed", BenchSample.RATE, BenchSample.KAFKA_CLIENT, 1.05),
+            new BenchAim("write keyed", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.6),
+            new BenchAim("write keyed for 25 s", BenchSample.RATE, BenchSample.KAFKA_CLIENT, 1.25),
+            new BenchAim("write 1 KiB", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.65),
+            new BenchAim("write 1 KiB, lz4", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.8),
             new BenchAim("write 1 KiB, lz4", BenchSample.RATE, BenchSample.SDK, 1.25),
             new BenchAim("write 1 KiB, zstd", BenchSample.RATE, BenchSample.SDK, 1.15),
-            new BenchAim("rate 25,000/s", BenchSample.P50, BenchSample.KAFKA_CLIENT, 0.7),
-            new BenchAim("rate 25,000/s", BenchSample.P99, BenchSample.KAFKA_CLIENT, 0.45),
+            new BenchAim("rate 25,000/s", BenchSample.P50, BenchSample.KAFKA_CLIENT, 1),
+            new BenchAim("rate 25,000/s", BenchSample.P99, BenchSample.KAFKA_CLIENT, 0.65),
+            new BenchAim("rate 25,000/s", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.55),
             new BenchAim("slow disk, quorum", BenchSample.P99, BenchSample.KAFKA_CLIENT, 0.7),
             new BenchAim("keyed 1,000/s, 100 partitions", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.45),
             new BenchAim("keyed 1,000/s, 100 partitions", BenchSample.BROKER_CPU, BenchSample.SDK, 0.45),
             new BenchAim("read 1 KiB, one group", BenchSample.BROKER_CPU, BenchSample.SDK, 1.4),
             new BenchAim("TLS, one writer and three groups", BenchSample.RATE, BenchSample.KAFKA_CLIENT, 2),
             new BenchAim("TLS, one writer and three groups", BenchSample.BROKER_CPU, BenchSample.KAFKA_CLIENT, 0.5),
-            new BenchAim("memory after bulk traffic", BenchSample.MEMORY_PEAK, BenchSample.KAFKA_CLIENT, 1.1),
+            new BenchAim("memory after bulk traffic", BenchSample.MEMORY_PEAK, BenchSample.KAFKA_CLIENT, 0.5),
             new BenchAim("memory after bulk traffic", BenchSample.MEMORY_AT_REST, BenchSample.KAFKA_CLIENT, 1.1));
 
     /** Returns a Markdown table with the median, minimum and maximum of the rounds' ratios for each aim. */

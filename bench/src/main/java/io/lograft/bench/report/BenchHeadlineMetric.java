@@ -10,6 +10,7 @@ public record BenchHeadlineMetric(String text, String caseName, String figure) {
     static final List<BenchHeadlineMetric> ALL = List.of(
             new BenchHeadlineMetric("keyed writes, client's defaults", "write keyed", BenchSample.RATE),
             new BenchHeadlineMetric("brokers' CPU time for them", "write keyed", BenchSample.BROKER_CPU),
+            new BenchHeadlineMetric("keyed writes for 25 seconds", "write keyed for 25 s", BenchSample.RATE),
             new BenchHeadlineMetric("writes in large batches", "write 1 KiB", BenchSample.RATE),
             new BenchHeadlineMetric("reads by one group", "read 1 KiB, one group", BenchSample.RATE),
             new BenchHeadlineMetric("p50 at 25,000 records/s", "rate 25,000/s", BenchSample.P50),

@@ -16,6 +16,7 @@ final class KafkaWinSummary {
 
     private static final List<Kind> CASES = List.of(
             new Kind("write keyed", "keyed writes"),
+            new Kind("write .* for 25 s", "sustained writes"),
             new Kind("write .*(lz4|zstd)", "compressed writes"),
             new Kind("write \\d.*", "writes in large batches"),
             new Kind("TLS, write.*", "writes with TLS"),

@@ -251,6 +251,7 @@ public final class BenchTrial {
         if (!ownTopics.isEmpty()) {
             brokers().topics().delete(ownTopics);
             Thread.sleep(DELETION.plus(DELETION_PER_PARTITION.multipliedBy(ownPartitions)));
+            brokers().awaitDeletionOf(ownTopics);
             // The file system would otherwise free the deleted blocks while the next system is measured.
             workbench.run("sync", "-f", brokers().directory().toString());
         }

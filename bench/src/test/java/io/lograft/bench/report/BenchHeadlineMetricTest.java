@@ -70,6 +70,18 @@ final class BenchHeadlineMetricTest {
     }
 
     @Test
+    void aSustainedCaseIsJudgedApartFromItsShortOne() {
+        add("write keyed", BenchSample.RATE, 2, 1);
+        add("write keyed for 25 s", BenchSample.RATE, 100, 200);
+        add("write 1 KiB for 25 s", BenchSample.RATE, 2, 1);
+        BenchResults results = new BenchResults(samples);
+
+        assertThat(BenchHeadlineMetric.table(results))
+                .contains("| keyed writes for 25 seconds, 1,000 records/s | 100 | – | 200 | Lograft |");
+        assertThat(KafkaWinSummary.of(results)).endsWith(": keyed writes (rate), sustained writes (rate).\n");
+    }
+
+    @Test
     void theDefaultRunHasTheCaseOfEachRow() {
         assertThat(new BenchCaseCatalog(new BenchOptions(Map.of())).of(BenchCaseCatalog.DEFAULT))
                 .filteredOn(each -> each.after().isEmpty())
