@@ -45,6 +45,11 @@ final class IdleMemoryTest {
         assertThat(brokers.said(2)).contains("collected by G1");
 
         writeInBulk();
+        Eventually.holds(
+                Duration.ofSeconds(10),
+                "the serial collector has collected before the heap is full",
+                () -> brokers.said(1).contains("its old generation held"));
+        assertThat(brokers.said(2)).doesNotContain("its old generation held");
         List<String> changesBefore = electionsAndFencings();
         Map<Integer, Long> busyKib = new HashMap<>();
         for (int id : brokers.ids()) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.process;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.read.FetchBufferPool;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class IdleMemoryReleaser {
     private static final Logger LOG = LoggerFactory.getLogger(IdleMemoryReleaser.class);
     private static final long TICK_MS = 1_000;
+    private static final int IDLE_FREE_PERCENT = 40;
 
     private final JvmHeapReader heap = new JvmHeapReader();
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -42,8 +44,10 @@ public final class IdleMemoryReleaser {
         return !Boolean.getBoolean("lograft.keep.idle.memory") && JvmHeapReader.canShrinkOnRequest();
     }
 
+    /** Also starts the collections of a busy broker, which have the same switch and the same limit on their pause. */
     public void start(EventLoop loop) {
         loop.scheduleEvery(TICK_MS, this::tick);
+        OldGenerationCollector.ofThisJvm(pauseMsMax).ifPresent(collector -> collector.start(loop));
     }
 
     private void tick() {
@@ -64,7 +68,7 @@ public final class IdleMemoryReleaser {
         // The collection frees the blocks that the cache has dropped.
         readCache.dropUnusedBlocks();
         long startMs = nowMs();
-        System.gc();
+        collectAndShrink();
         long tookMs = nowMs() - startMs;
         IdleMemoryPolicy.Usage after = usage();
         policy.released(nowMs(), after);
@@ -74,6 +78,16 @@ public final class IdleMemoryReleaser {
                 Math.round(before.pauseMs()),
                 before.heldBytes() >> 20,
                 after.heldBytes() >> 20);
+    }
+
+    /** By default the JVM keeps 70 % of the heap free, which is about what a busy broker's heap has grown to. */
+    private static void collectAndShrink() {
+        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        int least = Integer.parseInt(options.getVMOption("MinHeapFreeRatio").getValue());
+        int most = Integer.parseInt(options.getVMOption("MaxHeapFreeRatio").getValue());
+        options.setVMOption("MaxHeapFreeRatio", String.valueOf(Math.clamp(IDLE_FREE_PERCENT, least, most)));
+        System.gc();
+        options.setVMOption("MaxHeapFreeRatio", String.valueOf(most));
     }
 
     private IdleMemoryPolicy.Usage usage() {
