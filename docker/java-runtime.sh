@@ -13,5 +13,6 @@ modules=$modules,jdk.naming.dns
 # Monitoring tools bring agents, or connect by JMX.
 modules=$modules,java.instrument,jdk.management.agent
 # Not --strip-debug, which needs binutils.
-"$1/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \
-  --generate-cds-archive --output "$2"
+"$1/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages --output "$2"
+# The JDK's own classes, for a JVM without a start-up cache. The archives of jlink do not fit compact object headers.
+"$2/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump -Xlog:disable

@@ -340,6 +340,43 @@ class LauncherTest {
                 .isEqualTo(expected + "\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-Xmx1g, '', -XX:NewRatio=1 -XX:SurvivorRatio=4 -XX:MaxNewSize=204m",
+        "-Xmx1g, -Xmx256m, -XX:NewRatio=1 -XX:SurvivorRatio=4 -XX:MaxNewSize=51m",
+        "-Xmx5g -XX:+UseSerialGC, '', -XX:NewRatio=1 -XX:SurvivorRatio=4 -XX:MaxNewSize=1024m",
+        "-Xmx2g, '', ''",
+        "-Xmx1g, -XX:+UseParallelGC, ''",
+        "-Xmx1g -Xmn400m, '', ''",
+        "-Xmx1g, -XX:NewSize=400m, ''",
+        "-Xmx1g, -XX:NewRatio=3, ''",
+        "-Xmx1g, -XX:SurvivorRatio=8, ''"
+    })
+    void theYoungGenerationIsSizedForTheSerialCollectorUnlessTheUserSizesIt(String heap, String more, String expected)
+            throws Exception {
+        assertThat(Shell.inRoot()
+                        .with("LOGRAFT_HEAP_OPTS", heap)
+                        .with("LOGRAFT_JAVA_OPTS", more)
+                        .run(TIMEOUT, "sh", "-c", ". bin/jvm-options; options_for 2 4096; echo $young_options")
+                        .orFail())
+                .isEqualTo(expected + "\n");
+    }
+
+    @Test
+    void aBrokerHasCompactHeadersAndItsYoungGenerationInBothLaunchers() throws Exception {
+        String[] expected = {"-XX:+UseCompactObjectHeaders", "-XX:SurvivorRatio=4"};
+
+        assertThat(shell.with("LOGRAFT_HEAP_OPTS", "-Xmx1g -XX:+PrintCommandLineFlags")
+                        .run(TIMEOUT, LAUNCHER, "broker", "start", "--no-such-option")
+                        .out())
+                .contains(expected)
+                .doesNotContain("Inline");
+        assertThat(image("echo \"$@\"", "-c 'LOGRAFT_HEAP_OPTS=-Xmx1g sh docker/lograft broker start'")
+                        .orFail())
+                .contains(expected)
+                .doesNotContain("Inline");
+    }
+
     @Test
     void theLimitsOfAContainerCountWhereTheyAreBelowTheMachine() throws Exception {
         Files.writeString(directory.resolve("cpu.max"), "50000 100000\n");
