@@ -123,8 +123,8 @@ public final class DecodedRecord {
         return contentPosition;
     }
 
-    /** Where the record ends. */
-    int endPosition() {
+    /** Where the record ends in {@link #array}. */
+    public int endPosition() {
         return endPosition;
     }
 

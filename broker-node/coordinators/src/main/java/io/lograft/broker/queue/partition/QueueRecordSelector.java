@@ -79,7 +79,7 @@ final class QueueRecordSelector {
             }
             QueueRecordBatchView batch =
                     isInLastBatch ? lastBatch : log.batchAt(record.offset).orElse(null);
-            if (batch == null) {
+            if (batch == null || (!isInLastBatch && overlapsLastBatch(batch))) {
                 break;
             }
             if (!batch.contains(record.offset)) {
@@ -104,6 +104,12 @@ final class QueueRecordSelector {
         OpenQueueRecord ready = keysLeft > 0 ? unfinished.records().readyFrom(fromOffset) : null;
         boolean isFollower = !followers.isEmpty() && (ready == null || followers.peek().offset < ready.offset);
         return isFollower ? followers.poll() : ready;
+    }
+
+    /** Remote storage may return a part of a batch, and then the whole batch. A worker must not get a record twice. */
+    private boolean overlapsLastBatch(QueueRecordBatchView batch) {
+        return lastBatch != null
+                && batch.header().baseOffset() <= lastBatch.header().lastOffset();
     }
 
     private boolean fitsIsolation(OpenQueueRecord record) {

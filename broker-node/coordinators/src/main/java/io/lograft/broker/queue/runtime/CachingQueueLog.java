@@ -15,8 +15,6 @@ import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,9 +32,6 @@ final class CachingQueueLog implements QueuePartitionLogView {
 
     private static final int CACHED_BYTES_MAX = 8 << 20;
 
-    /** The scan, refills and deliveries read side by side. */
-    private static final int READ_ENDS_MAX = 8;
-
     private static final long RETRY_BACKOFF_MS = 1_000;
     private static final long IDLE_MS = 2_000;
     private static final FetchBufferPool BUFFERS = FetchBufferPool.unpooled();
@@ -47,9 +42,6 @@ final class CachingQueueLog implements QueuePartitionLogView {
     private final EventLoop loop;
     private final Runnable wake;
     private final QueueBatchCache cache;
-
-    /** Where the last reads have ended; the newest last. */
-    private final Deque<Long> readEnds = new ArrayDeque<>();
 
     private Isolation isolation = Isolation.UNCOMMITTED;
     private boolean isUsed;
@@ -129,22 +121,19 @@ final class CachingQueueLog implements QueuePartitionLogView {
             return;
         }
         lastReadOffset = offset;
-        int bytes = isSequential(offset) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
+        // Remote storage decides by itself how much of the limit it uses.
+        boolean isRemote = offset < partition.log().logStartOffset();
+        int bytes = isRemote || cache.hasBatchEndingAt(offset - 1) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         FetchStartPosition start =
                 new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation);
         PartitionFetchCursor cursor =
                 context.local().reader().openBlocking(partition.id(), start, loop, this::prepared);
         List<ByteBuffer> slices = List.of();
-        if (bytes == SINGLE_READ_BYTES) {
-            cursor.expectOneBatch();
-        }
+        cursor.expectScatteredReads();
         if (cursor.poll()) {
             PartitionFetchCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
             slices = batches.slices();
             cacheBatches(offset, batches);
-            if (bytes == SINGLE_READ_BYTES && !slices.isEmpty()) {
-                cursor.leave();
-            }
         }
         if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
             preparing = cursor;
@@ -153,13 +142,6 @@ final class CachingQueueLog implements QueuePartitionLogView {
         } else {
             end(cursor);
         }
-    }
-
-    /** A cached neighbour may be chance, and a wrong guess about remote storage costs a large download. */
-    private boolean isSequential(long offset) {
-        return offset < partition.log().logStartOffset()
-                ? readEnds.contains(offset)
-                : cache.hasBatchEndingAt(offset - 1);
     }
 
     private void prepared() {
@@ -198,12 +180,6 @@ final class CachingQueueLog implements QueuePartitionLogView {
                                 : QueueRecordBatchView.of(batch));
                 from = batch.nextOffset();
             }
-        }
-        if (from > offset) {
-            readEnds.addLast(from);
-        }
-        if (readEnds.size() > READ_ENDS_MAX) {
-            readEnds.removeFirst();
         }
     }
 

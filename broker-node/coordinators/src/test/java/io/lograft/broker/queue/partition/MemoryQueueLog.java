@@ -140,6 +140,13 @@ final class MemoryQueueLog implements QueuePartitionLogView {
         put(QueueRecordBatchView.of(RecordBatch.at(rewriter.finish(), 0)));
     }
 
+    /** Returns a batch's first record as a batch of its own from now on, as remote storage may. */
+    void splitOff(long baseOffset) {
+        RecordBatch part = batch(new String[1], index -> List.of(), Compression.NONE);
+        part.assign(baseOffset, 0);
+        put(QueueRecordBatchView.of(part));
+    }
+
     void truncateTo(long offset) {
         batches.tailMap(offset).clear();
         endOffset = offset;

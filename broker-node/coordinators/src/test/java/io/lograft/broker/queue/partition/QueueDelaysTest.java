@@ -54,6 +54,17 @@ final class QueueDelaysTest {
     }
 
     @Test
+    void aPartOfABatchAndTheWholeBatchAreNotDeliveredTogether() {
+        queue.log.appendDelayed(null, in(10), in(10), in(10));
+        queue.drain(worker);
+        queue.pass(10);
+        queue.log.splitOff(0);
+
+        assertThat(queue.take(worker, 10)).containsExactly(0L);
+        assertThat(queue.take(worker, 10)).containsExactly(1L, 2L);
+    }
+
+    @Test
     void recordsThatAreDueTogetherDoNotStarveNewOnes() {
         queue.log.appendDelayed(null, Collections.nCopies(5_000, in(10)).toArray(String[]::new));
         queue.drain(worker);

@@ -70,9 +70,9 @@ record MirrorLocalLog(ReplicaRuntime replica, ReplicaReadBounds view) {
     private void awaitDownload(FetchBatchSource source, long offset) {
         try {
             // The copy takes the time limit, as other readers may wait for the same download.
-            for (var download = source.prepare(replica, offset);
+            for (var download = source.prepare(replica, offset, READ_BYTES);
                     download.isPresent();
-                    download = source.prepare(replica, offset)) {
+                    download = source.prepare(replica, offset, READ_BYTES)) {
                 download.get()
                         .copy()
                         .orTimeout(DOWNLOAD_MS_MAX, TimeUnit.MILLISECONDS)

@@ -135,9 +135,13 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     }
 
     public CompletableFuture<ByteBuffer> chunk(RemoteObject object, RemoteObjectIndex.Chunk chunk) {
-        return decoded(
-                store.get(object.key(), chunk.position(), chunk.sizeBytes()),
-                bytes -> chunk.verified(object.key(), bytes));
+        return range(object, chunk.position(), chunk.sizeBytes(), bytes -> chunk.verified(object.key(), bytes));
+    }
+
+    /** Downloads some of an object's batches, whose checksums the verifier knows. */
+    public CompletableFuture<ByteBuffer> range(
+            RemoteObject object, long position, int sizeBytes, AsyncObjectStore.Decoder<ByteBuffer> verifier) {
+        return decoded(store.get(object.key(), position, sizeBytes), verifier);
     }
 
     /** An object's index, and all its batches unless a chunk is damaged. */

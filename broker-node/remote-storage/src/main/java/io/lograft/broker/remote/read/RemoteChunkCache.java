@@ -201,6 +201,14 @@ final class RemoteChunkCache {
         }
     }
 
+    /** Unpins these chunks, and reads nothing ahead of them. */
+    void unpin(List<Loaded> read) {
+        synchronized (this) {
+            read.forEach(this::release);
+        }
+        startWaiting();
+    }
+
     /** Unpins the chunk at which a reader stops, and those that were read ahead for it. */
     void leave(Position position) {
         synchronized (this) {
@@ -453,7 +461,7 @@ final class RemoteChunkCache {
                 requests.remove(request.position);
                 removeShorterWithin(chunk.get());
                 Loaded present = chunks.putIfAbsent(chunk.get().base(), chunk.get());
-                usedBytes -= present == null ? 0 : request.reservedBytes;
+                usedBytes += (present == null ? chunk.get().cachedBytes() : 0) - request.reservedBytes;
                 hold(present == null ? chunk.get() : present);
             }
         }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,7 @@ final class RemoteIndexCache {
     private final RemoteObjectDownloader downloader;
     private final long bytesMax;
     private final Consumer<RemoteObject> lostPages;
+    private final LongConsumer freeRoom;
 
     /** Pages and indexes by their keys, and one manifest by each partition's id; the least recently used first. */
     private final Map<Object, CacheEntry> kept = new LinkedHashMap<>(16, 0.75f, true);
@@ -39,10 +41,14 @@ final class RemoteIndexCache {
 
     private record Page(List<RemoteObject> objects) {}
 
-    RemoteIndexCache(RemoteObjectDownloader downloader, long bytesMax, Consumer<RemoteObject> lostPages) {
+    /** Creates a cache that reports its unused bytes to {@code freeRoom}, at once and after each change. */
+    RemoteIndexCache(
+            RemoteObjectDownloader downloader, long bytesMax, Consumer<RemoteObject> lostPages, LongConsumer freeRoom) {
         this.lostPages = lostPages;
         this.downloader = downloader;
         this.bytesMax = bytesMax;
+        this.freeRoom = freeRoom;
+        freeRoom.accept(bytesMax);
     }
 
     synchronized long usedBytes() {
@@ -139,5 +145,6 @@ final class RemoteIndexCache {
         for (Iterator<CacheEntry> oldest = kept.values().iterator(); usedBytes > bytesMax; oldest.remove()) {
             usedBytes -= oldest.next().sizeBytes();
         }
+        freeRoom.accept(bytesMax - usedBytes);
     }
 }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +37,18 @@ import org.slf4j.LoggerFactory;
  * Reads a tiered partition for consumers: local batches at once, and older ones after downloading them from remote
  * storage. Thread-safe.
  *
+ * <p>A read downloads as much as it asks for, or as much as its reader has read in a row if that is more. A
+ * {@link #scattered} read asks for one record. From a quarter of a chunk on, the whole chunk is downloaded. So is a chunk
+ * without an {@link RemoteChunkOutline outline}, because only the whole chunk can be verified.
+ *
  * <p>It reads ahead by up to 64 objects, within {@code remote.storage.cache.bytes}.
  */
 public final class RemoteLogReader implements FetchBatchSource {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteLogReader.class);
     private static final long TICK_MS = 250;
     private static final long WARN_AGAIN_MS = 10_000;
+
+    private static final int WHOLE_CHUNK_FROM_BYTES = RemoteChunkCache.USUAL_BYTES / 4;
 
     /**
      * The sizes with which a reader works.
@@ -63,11 +70,15 @@ public final class RemoteLogReader implements FetchBatchSource {
     private final RemoteIndexCache catalog;
     private final UpcomingEntryCache upcoming;
     private final RemoteChunkCache chunks;
-    private final RemoteBatchPositionCache outlines;
-    private final RemoteChunkCache pieces;
+    private final RemoteOutlineCache outlines;
+    private final SequentialReadTracker runs;
+
+    /** Ranges of chunks. Each view has its own, because a consumer must never get a part of a batch. */
+    private final RemoteChunkCache ranges;
+
     private final RemoteTimestampSearch search;
 
-    /** A view of the same caches for random-access readers. In that view it refers to itself. */
+    /** A view of the same caches for queues. In that view it refers to itself. */
     private final RemoteLogReader scattered;
 
     /** Owned by the loop. */
@@ -89,22 +100,25 @@ public final class RemoteLogReader implements FetchBatchSource {
         this.downloader = new RemoteObjectDownloader(store);
         this.rateLimiter = rateLimiter;
         this.loop = loop;
-        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8 + sizes.moreIndexBytes(), lostObjects);
         this.lostObjects = lostObjects;
-        this.outlines = new RemoteBatchPositionCache(cacheBytes / 16);
-        this.pieces = new RemoteChunkCache(cacheBytes / 16, RemoteBatchPositionCache.PIECE_BYTES, loop.clock()::nowMs);
+        this.outlines = new RemoteOutlineCache(cacheBytes / 32);
+        this.catalog = new RemoteIndexCache(
+                downloader, cacheBytes / 8 + sizes.moreIndexBytes(), lostObjects, outlines::borrow);
+        this.runs = new SequentialReadTracker();
+        this.ranges = rangeCache(cacheBytes / 32);
         this.upcoming = new UpcomingEntryCache(cacheBytes / 8, loop.clock()::nowMs);
         this.chunks = new RemoteChunkCache(cacheBytes / 8 * 5, loop.clock()::nowMs);
-        this.search = new RemoteTimestampSearch(downloader, catalog, loop.clock()::nowMs);
-        this.scattered = new RemoteLogReader(this);
+        this.search = new RemoteTimestampSearch(downloader, catalog, outlines, loop.clock()::nowMs);
+        this.scattered = new RemoteLogReader(this, cacheBytes / 16);
         loop.scheduleEvery(TICK_MS, () -> {
             chunks.tick();
-            pieces.tick();
+            ranges.tick();
+            scattered.ranges.tick();
             upcoming.tick();
         });
     }
 
-    private RemoteLogReader(RemoteLogReader sequential) {
+    private RemoteLogReader(RemoteLogReader sequential, long rangeBytes) {
         this.smallObjectBytes = sequential.smallObjectBytes;
         this.downloader = sequential.downloader;
         this.rateLimiter = sequential.rateLimiter;
@@ -112,11 +126,16 @@ public final class RemoteLogReader implements FetchBatchSource {
         this.lostObjects = sequential.lostObjects;
         this.catalog = sequential.catalog;
         this.outlines = sequential.outlines;
-        this.pieces = sequential.pieces;
+        this.runs = sequential.runs;
+        this.ranges = rangeCache(rangeBytes);
         this.upcoming = sequential.upcoming;
         this.chunks = sequential.chunks;
         this.search = sequential.search;
         this.scattered = this;
+    }
+
+    private RemoteChunkCache rangeCache(long bytesMax) {
+        return new RemoteChunkCache(bytesMax, 2 * RemoteChunkOutline.PIECE_BYTES, loop.clock()::nowMs);
     }
 
     @Override
@@ -138,20 +157,20 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     public long cachedBytes() {
-        return catalog.usedBytes()
+        return cachedIndexBytes()
                 + upcoming.usedBytes()
                 + chunks.usedBytes()
-                + outlines.usedBytes()
-                + pieces.usedBytes();
+                + ranges.usedBytes()
+                + scattered.ranges.usedBytes();
     }
 
-    /** Returns the part of {@link #cachedBytes} that manifests, pages and indexes take. */
+    /** Returns the part of {@link #cachedBytes} that manifests, pages, indexes and outlines take. */
     public long cachedIndexBytes() {
-        return catalog.usedBytes();
+        return catalog.usedBytes() + outlines.usedBytes();
     }
 
     @Override
-    public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
+    public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset, int bytesMax) {
         if (offset >= partition.log().logStartOffset()) {
             return Optional.empty();
         }
@@ -159,19 +178,47 @@ public final class RemoteLogReader implements FetchBatchSource {
         RemoteChunkCache.Position position = positionOf(partition, offset);
         if (offset < span.startOffset()
                 || offset >= span.endOffset()
-                || (isScattered() && pieces.find(position).isPresent())
+                || ranges.find(position).isPresent()
                 || chunks.find(position).isPresent()) {
             return Optional.empty();
         }
-        Optional<RemoteChunkCache.Location> piece = isScattered() ? outlines.find(position) : Optional.empty();
-        CompletableFuture<Void> downloaded = piece.isPresent()
-                ? pieces.request(position, new PieceOrigin(new PartitionOrigin(partition), piece.get()))
-                : chunks.request(position, new PartitionOrigin(partition));
-        return Optional.of(downloaded
+        return Optional.of(request(partition, position, demandAt(position, bytesMax))
                 // If the object has expired meanwhile, the reader finds its offset out of range.
                 .exceptionallyCompose(failure -> offset < partition.log().firstOffset()
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(failure)));
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure)));
+    }
+
+    /**
+     * How much a read is expected to use.
+     *
+     * @param bytes how much is worth downloading
+     * @param isLookup true for a queue's jump, which keeps nothing for a next read
+     */
+    private record Demand(int bytes, boolean isLookup) {
+        static final Demand AHEAD = new Demand(Integer.MAX_VALUE, false);
+
+        boolean isSmall() {
+            return bytes < WHOLE_CHUNK_FROM_BYTES;
+        }
+    }
+
+    private Demand demandAt(RemoteChunkCache.Position position, int bytesMax) {
+        int runBytes = runs.bytesBefore(position);
+        return new Demand(Math.max(runBytes, isScattered() ? 1 : bytesMax), isScattered() && runBytes == 0);
+    }
+
+    private CompletableFuture<Void> request(
+            ReplicaRuntime partition, RemoteChunkCache.Position position, Demand demand) {
+        PartitionOrigin origin = new PartitionOrigin(partition, demand);
+        Optional<RemoteChunkOutline> outline = demand.isSmall() ? outlines.find(position) : Optional.empty();
+        if (outline.isEmpty()) {
+            return chunks.request(position, origin);
+        }
+        RemoteChunkOutline.Range range = isScattered()
+                ? outline.get().recordsFrom(position.offset(), demand.bytes())
+                : outline.get().batchesFrom(position.offset(), demand.bytes());
+        return ranges.request(position, new RangeOrigin(origin, range));
     }
 
     @Override
@@ -236,26 +283,39 @@ public final class RemoteLogReader implements FetchBatchSource {
             return new ReadCommittedResult(
                     new LogReadResult.Batches(List.of(filler), next, filler.remaining()), List.of());
         }
-        Optional<RemoteChunkCache.Loaded> piece =
-                isScattered() ? pieces.find(positionOf(partition, offset)) : Optional.empty();
-        if (piece.isPresent()) {
-            pieces.leave(positionOf(partition, offset));
-            return new ReadCommittedResult(
-                    slice(piece.get().batches(), offset, limit, end),
-                    piece.get().aborted());
-        }
-        Optional<RemoteChunkCache.Loaded> chunk = chunks.find(positionOf(partition, offset));
-        if (chunk.isEmpty()) {
+        RemoteChunkCache.Position position = positionOf(partition, offset);
+        Demand demand = demandAt(position, limit.bytesMax());
+        LogReadSizeLimit used =
+                new LogReadSizeLimit(Math.min(limit.bytesMax(), demand.bytes()), limit.firstBatchBytesMax());
+        Optional<ReadCommittedResult> read = ranges.find(position)
+                .map(range -> readRange(range, offset, used, end))
+                .or(() -> chunks.find(position).map(chunk -> readChunks(partition, chunk, offset, used, end, demand)));
+        if (read.isEmpty()) {
             // The offset has left the disk since the reader prepared it.
             partition.wakeWatchers();
             return new ReadCommittedResult(new LogReadResult.Batches(List.of(), offset, 0), List.of());
         }
-        return readCached(partition, chunk.get(), offset, limit, end);
+        if (read.get().read() instanceof LogReadResult.Batches batches) {
+            runs.read(position, batches.nextOffset(), batches.sizeBytes());
+        }
+        return read.get();
+    }
+
+    private ReadCommittedResult readRange(
+            RemoteChunkCache.Loaded range, long offset, LogReadSizeLimit limit, long end) {
+        ranges.unpin(List.of(range));
+        LogReadResult.Batches batches = slice(range.batches(), offset, limit, end);
+        return new ReadCommittedResult(batches, new ReadCommittedResult(batches, range.aborted()).abortedWithinRead());
     }
 
     /** Reads from this chunk, and continues in the cached chunks after it while it has less than one usual chunk. */
-    private ReadCommittedResult readCached(
-            ReplicaRuntime partition, RemoteChunkCache.Loaded first, long offset, LogReadSizeLimit limit, long end) {
+    private ReadCommittedResult readChunks(
+            ReplicaRuntime partition,
+            RemoteChunkCache.Loaded first,
+            long offset,
+            LogReadSizeLimit limit,
+            long end,
+            Demand demand) {
         long localStart = partition.log().logStartOffset();
         long remoteEnd = Math.min(localStart, partition.log().remote().endOffset());
         List<RemoteChunkCache.Loaded> consumed = new ArrayList<>();
@@ -275,17 +335,28 @@ public final class RemoteLogReader implements FetchBatchSource {
             if (nextOffset == chunk.nextOffset() || nextOffset >= localStart) {
                 consumed.add(chunk);
             }
-            boolean continues = !isScattered()
+            boolean continues = !demand.isLookup()
                     && nextOffset == chunk.nextOffset()
                     && nextOffset < Math.min(end, remoteEnd)
                     && sizeBytes < Math.min(limit.bytesMax(), RemoteChunkCache.USUAL_BYTES)
                     && consumed.size() < RemoteChunkCache.AHEAD_MAX;
             next = continues ? chunks.find(chunk.base().at(nextOffset)) : Optional.empty();
         }
-        if (!consumed.isEmpty()) {
-            PartitionOrigin origin = new PartitionOrigin(partition);
-            consumed.forEach(origin::passed);
-            chunks.consumed(consumed, origin, remoteEnd);
+        if (demand.isLookup()) {
+            chunks.unpin(List.of(first));
+        } else if (!consumed.isEmpty()) {
+            consumed.forEach(new PartitionOrigin(partition, demand)::passed);
+            // A jump to the last batch of a chunk is no reason to read ahead.
+            if (2L * demand.bytes() + sizeBytes < first.batches().limit()) {
+                chunks.unpin(consumed);
+            } else {
+                chunks.consumed(consumed, new PartitionOrigin(partition, Demand.AHEAD), remoteEnd);
+            }
+        }
+        if (isScattered() && demand.isSmall()) {
+            // A queue caches what it has read, and a slice would keep its whole chunk in memory.
+            slices.replaceAll(
+                    slice -> ByteBuffer.allocate(slice.remaining()).put(slice).flip());
         }
         return new ReadCommittedResult(new LogReadResult.Batches(slices, nextOffset, sizeBytes), aborted);
     }
@@ -323,8 +394,10 @@ public final class RemoteLogReader implements FetchBatchSource {
     private final class PartitionOrigin implements RemoteChunkCache.Origin {
         private final ReplicaRuntime partition;
         private final String manifestKey;
+        private final Demand demand;
 
-        PartitionOrigin(ReplicaRuntime partition) {
+        PartitionOrigin(ReplicaRuntime partition, Demand demand) {
+            this.demand = demand;
             this.partition = partition;
             this.manifestKey = partition.log().remote().manifestKey();
         }
@@ -347,9 +420,7 @@ public final class RemoteLogReader implements FetchBatchSource {
         }
 
         void passed(RemoteChunkCache.Loaded chunk) {
-            if (!isScattered()) {
-                upcoming.passed(chunk.base().at(chunk.nextOffset() - 1), manifestKey);
-            }
+            upcoming.passed(chunk.base().at(chunk.nextOffset() - 1), manifestKey);
         }
 
         @Override
@@ -370,7 +441,7 @@ public final class RemoteLogReader implements FetchBatchSource {
                     : CompletableFuture.completedFuture(kept);
             return known.thenCompose(entries -> catalog.entriesFrom(entries, offset, span))
                     .thenApply(entries -> {
-                        if (!isScattered()) {
+                        if (!demand.isLookup()) {
                             upcoming.keep(position, span.manifestKey(), entries);
                         }
                         return entries.getFirst();
@@ -394,22 +465,31 @@ public final class RemoteLogReader implements FetchBatchSource {
 
         @Override
         public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
-            RemoteChunkCache.Position base =
-                    positionOf(partition, location.chunk().baseOffset());
-            CompletableFuture<ByteBuffer> download =
-                    location.batches().map(CompletableFuture::completedFuture).orElseGet(() -> downloadOnly(location));
-            return download.thenApply(batches -> {
-                if (isScattered()) {
-                    outlines.learn(base, location, batches);
-                }
-                return batches;
-            });
+            RemoteObject object = location.object();
+            RemoteObjectIndex.Chunk chunk = location.chunk();
+            return location.batches()
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> throttled(object, chunk.sizeBytes(), () -> downloader.chunk(object, chunk)))
+                    .thenApply(batches -> {
+                        if (demand.isSmall()) {
+                            outlines.keep(
+                                    positionOf(partition, chunk.baseOffset()),
+                                    new RemoteChunkOutline(location, batches));
+                        }
+                        return batches;
+                    });
         }
 
-        CompletableFuture<ByteBuffer> downloadOnly(RemoteChunkCache.Location location) {
-            return logged(throttle(location.chunk().sizeBytes())
-                    .thenCompose(now ->
-                            reportingLoss(location.object(), downloader.chunk(location.object(), location.chunk()))));
+        CompletableFuture<ByteBuffer> download(RemoteChunkOutline.Range range) {
+            return throttled(
+                    range.object(),
+                    range.sizeBytes(),
+                    () -> downloader.range(range.object(), range.position(), range.sizeBytes(), range::verified));
+        }
+
+        private CompletableFuture<ByteBuffer> throttled(
+                RemoteObject object, int sizeBytes, Supplier<CompletableFuture<ByteBuffer>> download) {
+            return logged(throttle(sizeBytes).thenCompose(now -> reportingLoss(object, download.get())));
         }
 
         private <T> CompletableFuture<T> reportingLoss(RemoteObject object, CompletableFuture<T> download) {
@@ -430,17 +510,21 @@ public final class RemoteLogReader implements FetchBatchSource {
         }
     }
 
-    /** One piece of a chunk. Nothing is downloaded ahead of it. */
-    private record PieceOrigin(PartitionOrigin partition, RemoteChunkCache.Location piece)
+    /** One range of a chunk. If retention has replaced its object with a shorter copy, the copy's chunk is downloaded. */
+    private record RangeOrigin(PartitionOrigin partition, RemoteChunkOutline.Range range)
             implements RemoteChunkCache.Origin {
         @Override
         public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
-            return CompletableFuture.completedFuture(piece);
+            return partition
+                    .logged(partition.objectAt(offset))
+                    .thenCompose(object -> object.equals(range.object())
+                            ? CompletableFuture.completedFuture(range.location())
+                            : partition.locate(offset));
         }
 
         @Override
         public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
-            return partition.downloadOnly(location);
+            return location.object().equals(range.object()) ? partition.download(range) : partition.download(location);
         }
     }
 

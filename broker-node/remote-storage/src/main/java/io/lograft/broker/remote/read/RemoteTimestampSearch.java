@@ -9,9 +9,9 @@ import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.RemoteTimestampLookup;
-import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /**
  * Finds offsets by timestamp in remote storage. The greatest timestamp is known at three levels: for the whole remote
  * log in the cluster metadata, for each object in the partition's manifest, and for each chunk of batches in the
- * object's index. So a search downloads one chunk, or none if the timestamp is later than all uploaded records.
- * Thread-safe.
+ * object's index. So a search downloads one chunk, or none if the timestamp is later than all uploaded records. Later
+ * searches in that chunk use its outline, and download one batch. Thread-safe.
  */
 final class RemoteTimestampSearch implements RemoteTimestampLookup {
     /** What a search looks for. */
@@ -34,15 +34,20 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
     }
 
     /** The records between two offsets do not change within a leader epoch. */
-    private record SearchKey(
-            PartitionId partition, int leaderEpoch, long start, long localStart, Goal goal, long timeMs) {}
+    private record SearchKey(RemoteChunkCache.Position start, long localStart, Goal goal, long timeMs) {}
 
     private final TimestampSearchCache<SearchKey> searches = new TimestampSearchCache<>();
     private final RemoteObjectDownloader downloader;
     private final RemoteIndexCache catalog;
+    private final RemoteOutlineCache outlines;
     private final RemoteTimestampEstimator estimates;
 
-    RemoteTimestampSearch(RemoteObjectDownloader downloader, RemoteIndexCache catalog, LongSupplier nowMs) {
+    RemoteTimestampSearch(
+            RemoteObjectDownloader downloader,
+            RemoteIndexCache catalog,
+            RemoteOutlineCache outlines,
+            LongSupplier nowMs) {
+        this.outlines = outlines;
         this.downloader = downloader;
         this.catalog = catalog;
         this.estimates = new RemoteTimestampEstimator(catalog, nowMs);
@@ -65,10 +70,12 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
             return nothing();
         }
         long start = span.startOffset();
+        RemoteChunkCache.Position from =
+                new RemoteChunkCache.Position(partition.id(), partition.view().leaderEpoch(), start);
         return searches.find(
-                new SearchKey(partition.id(), partition.view().leaderEpoch(), start, localStart, goal, timestampMs),
+                new SearchKey(from, localStart, goal, timestampMs),
                 () -> catalog.manifest(partition.id(), span)
-                        .thenApply(manifest -> new Scope(manifest, start, localStart))
+                        .thenApply(manifest -> new Scope(manifest, from, localStart))
                         .thenCompose(
                                 scope -> goal == Goal.FIRST ? scope.first(timestampMs) : scope.greatest(timestampMs)));
     }
@@ -91,12 +98,14 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
     /** The objects with records from the partition's start to below its local start. */
     private final class Scope {
         private final RemoteManifest manifest;
+        private final RemoteChunkCache.Position from;
         private final long start;
         private final long localStart;
 
-        Scope(RemoteManifest manifest, long start, long localStart) {
+        Scope(RemoteManifest manifest, RemoteChunkCache.Position from, long localStart) {
             this.manifest = manifest;
-            this.start = start;
+            this.from = from;
+            this.start = from.offset();
             this.localStart = localStart;
         }
 
@@ -124,8 +133,31 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
             return catalog.index(object)
                     .thenCompose(index -> firstAmong(
                             within(index).filter(chunk -> chunk.maxTimestampMs() >= timestampMs),
-                            chunk -> firstAndGreatest(object, chunk, timestampMs)
-                                    .thenApply(records -> records.stream().findFirst())));
+                            chunk -> firstIn(
+                                    new RemoteChunkCache.Location(object, index, index.chunkOf(chunk.baseOffset())),
+                                    timestampMs)));
+        }
+
+        private CompletableFuture<Optional<OffsetAndTime>> firstIn(
+                RemoteChunkCache.Location location, long timestampMs) {
+            RemoteObject object = location.object();
+            RemoteObjectIndex.Chunk chunk = location.chunk();
+            Function<ByteBuffer, CompletableFuture<Optional<OffsetAndTime>>> search =
+                    batches -> firstAndGreatest(object, batches, timestampMs)
+                            .thenApply(records -> records.stream().findFirst());
+            Optional<RemoteChunkOutline> outline = outlines.find(from.at(chunk.baseOffset()))
+                    .filter(known -> known.object().equals(object) && known.nextOffset() >= chunk.nextOffset());
+            if (outline.isEmpty()) {
+                return downloader.chunk(object, chunk).thenCompose(batches -> {
+                    outlines.keep(from, new RemoteChunkOutline(location, batches));
+                    return search.apply(batches);
+                });
+            }
+            return firstAmong(
+                    outline.get().batchesReaching(timestampMs).filter(range -> range.nextOffset() > start),
+                    range -> downloader
+                            .range(object, range.position(), range.sizeBytes(), range::verified)
+                            .thenCompose(search));
         }
 
         CompletableFuture<Optional<OffsetAndTime>> greatest(long fromMs) {
@@ -158,42 +190,41 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
                         .mapToLong(RemoteObjectIndex.Chunk::maxTimestampMs)
                         .max()
                         .orElse(-1);
-                return firstAndGreatest(object, index.chunks().get(index.chunkOf(start)), laterMs)
+                return downloader
+                        .chunk(object, index.chunks().get(index.chunkOf(start)))
+                        .thenCompose(batches -> firstAndGreatest(object, batches, laterMs))
                         .thenApply(records ->
                                 records.isEmpty() ? laterMs : records.getLast().timestampMs());
             });
         }
 
         /**
-         * Searches a chunk for records at or after both the start offset and {@code timestampMs}. Returns the first
+         * Searches batches for records at or after both the start offset and {@code timestampMs}. Returns the first
          * match and, if it is another record, the match with the greatest timestamp.
          */
         private CompletableFuture<List<OffsetAndTime>> firstAndGreatest(
-                RemoteObject object, RemoteObjectIndex.Chunk chunk, long timestampMs) {
-            return downloader.chunk(object, chunk).thenCompose(batches -> {
-                List<OffsetAndTime> found = new ArrayList<>();
-                for (BatchReader reader = BatchReader.over(batches); reader.advance(); ) {
-                    if (reader.batch().header().maxTimestampMs() < timestampMs) {
-                        continue;
-                    }
-                    Optional<BatchFault> fault = reader.batch().outline((offset, recordMs, hasKey) -> {
-                        if (offset >= start
-                                && (found.isEmpty()
-                                        ? recordMs >= timestampMs
-                                        : recordMs > found.getLast().timestampMs())) {
-                            found.subList(Math.min(1, found.size()), found.size())
-                                    .clear();
-                            found.add(new OffsetAndTime(offset, recordMs));
-                        }
-                        return true;
-                    });
-                    if (fault.isPresent()) {
-                        return CompletableFuture.failedFuture(ObjectStoreException.damaged(
-                                object.key(), fault.get().message()));
-                    }
+                RemoteObject object, ByteBuffer batches, long timestampMs) {
+            List<OffsetAndTime> found = new ArrayList<>();
+            for (BatchReader reader = BatchReader.over(batches); reader.advance(); ) {
+                if (reader.batch().header().maxTimestampMs() < timestampMs) {
+                    continue;
                 }
-                return CompletableFuture.completedFuture(found);
-            });
+                Optional<BatchFault> fault = reader.batch().outline((offset, recordMs, hasKey) -> {
+                    if (offset >= start
+                            && (found.isEmpty()
+                                    ? recordMs >= timestampMs
+                                    : recordMs > found.getLast().timestampMs())) {
+                        found.subList(Math.min(1, found.size()), found.size()).clear();
+                        found.add(new OffsetAndTime(offset, recordMs));
+                    }
+                    return true;
+                });
+                if (fault.isPresent()) {
+                    return CompletableFuture.failedFuture(ObjectStoreException.damaged(
+                            object.key(), fault.get().message()));
+                }
+            }
+            return CompletableFuture.completedFuture(found);
         }
     }
 

@@ -57,7 +57,10 @@ public interface FetchBatchSource {
             SegmentReadCache.Loan memory)
             throws IOException;
 
-    /** This source for a reader that jumps from batch to batch, for which little more than one batch is prepared. */
+    /**
+     * Returns this source for a reader that may need only the record at its offset, whatever its limit is. A slow
+     * source then returns little until the reader continues in order, and may return a part of a batch as a batch.
+     */
     default FetchBatchSource scattered() {
         return this;
     }
@@ -71,8 +74,10 @@ public interface FetchBatchSource {
      * Prepares an offset for reading. Returns empty if it can be read now, and otherwise a future that completes, on
      * any thread, once it can. The preparation must continue if the fetch ends, because a client whose request has
      * timed out will retry.
+     *
+     * @param bytesMax the limit of the read that will follow
      */
-    default Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
+    default Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset, int bytesMax) {
         return Optional.empty();
     }
 

@@ -112,8 +112,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
         this.wake = wake;
     }
 
-    /** Says that the reader needs only the batch at its offset. See {@link FetchBatchSource#scattered}. */
-    public void expectOneBatch() {
+    /** Says that the reader may need only the record at its offset. See {@link FetchBatchSource#scattered}. */
+    public void expectScatteredReads() {
         source = source.scattered();
     }
 
@@ -224,7 +224,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
         disk.drop();
         // A follower sends its readers to the leader for what it does not have itself.
         FetchBatchSource origin = isAtFollower ? source.local() : source;
-        Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
+        Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from, size.bytesMax());
         if (preparation.isPresent()) {
             return await(preparation.get(), origin, from);
         }
@@ -417,21 +417,13 @@ public final class PartitionFetchCursor implements AutoCloseable {
         wake.run();
     }
 
-    /** Closes a request's cursor whose reader will not come back for the records after it. */
-    public void leave() {
-        if (phase != Phase.ENDED) {
+    @Override
+    public void close() {
+        // The client of a request comes back for the next records, but that of a stream does not.
+        if (style == FetchStartPosition.Style.STREAM && partition != null && phase != Phase.ENDED) {
             source.leave(partition, offset);
         }
         end();
-    }
-
-    @Override
-    public void close() {
-        if (style == FetchStartPosition.Style.STREAM && partition != null) {
-            leave();
-        } else {
-            end();
-        }
     }
 
     private void end() {

@@ -18,7 +18,7 @@ public final class SlowSource implements FetchBatchSource {
     private boolean isNextReadMissed;
 
     @Override
-    public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
+    public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset, int bytesMax) {
         if (arrival.isDone()) {
             return Optional.empty();
         }
