@@ -66,6 +66,11 @@ final class ProducerStateRecovery {
                     ProducerStateRebuilder.before(files, segments, budget, highWatermark, nowMs);
             uncommitted.advanceTo(end);
             producers.takeEndedTransactions(uncommitted.producers(), end);
+            // The replay has lost track of the transactions that were open at any damage.
+            uncommitted.gaps().stream()
+                    .mapToLong(ProducerStateGap::doubtfulFrom)
+                    .min()
+                    .ifPresent(from -> producers.keepUnstable(from, end));
         }
         deleteStale();
         saveRebuilt();

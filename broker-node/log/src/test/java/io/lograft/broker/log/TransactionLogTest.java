@@ -107,6 +107,21 @@ final class TransactionLogTest {
     }
 
     @Test
+    void damageBeforeAnUncommittedMarkerDoesNotMakeItsTransactionStableAfterARestart() throws IOException {
+        append(Compactions.batch("k", "plain"), Transactions.batch(A, 0, 0, "k", "1"));
+        append(Compactions.batch("k", "damaged"));
+        int lastByte = (int) harness.log.sizeBytes() - 1;
+        append(Compactions.batch("k", "plain"), Transactions.marker(A, 1, COMMIT, 0));
+        harness.closeCleanly(4);
+        store.flipBit(LogHarness.NAME + "/00000000000000000000.log", lastByte, 0);
+
+        harness.open(nowMs);
+
+        assertThat(harness.log.lastStableOffset(4)).isEqualTo(1);
+        assertThat(harness.log.lastStableOffset(5)).isEqualTo(5);
+    }
+
+    @Test
     void aReadThatBeginsAtAnAbortMarkerReturnsItsAbortedTransaction() throws IOException {
         append(Transactions.batch(A, 0, 0, "k", "a"), Transactions.batch(B, 0, 0, "k", "b"));
         append(Transactions.marker(B, 0, ABORT, 0), Transactions.marker(A, 0, ABORT, 0));

@@ -511,6 +511,11 @@ public final class ProducerStates {
         unstable.addEndedBelow(other.unstable, offset);
     }
 
+    /** Keeps the last stable offset at {@code fromOffset} until the high watermark has reached the log's present end. */
+    public void keepUnstable(long fromOffset, long logEndOffset) {
+        unstable.mayHaveEnded(fromOffset, logEndOffset - 1);
+    }
+
     /** Takes from other states which transactions have ended, below an offset, and are not stable yet. */
     public void takeEndedTransactions(ProducerStates other, long endOffset) {
         unstable.takeEnded(other.unstable, endOffset);

@@ -33,6 +33,12 @@ final class UnstableTransactions {
         add(new Ended(firstOffset, markerOffset));
     }
 
+    /** Adds a transaction that may have begun and ended between these offsets. No other may have a later marker. */
+    void mayHaveEnded(long firstOffset, long markerOffset) {
+        ended.removeIf(each -> each.firstOffset() == firstOffset);
+        add(new Ended(firstOffset, markerOffset));
+    }
+
     private void add(Ended transaction) {
         ended.addLast(transaction);
         firstOffsetsOfEnded.add(transaction.firstOffset());
