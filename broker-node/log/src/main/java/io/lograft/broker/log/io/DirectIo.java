@@ -31,9 +31,9 @@ public final class DirectIo {
         }
     }
 
-    /** Returns zeros outside the heap that begin at a page. The size is a number of whole pages. */
+    /** Returns zeros outside the heap that begin at a page. */
     public static ByteBuffer allocate(int sizeBytes) {
-        return ByteBuffer.allocateDirect(sizeBytes + PAGE_BYTES)
+        return ByteBuffer.allocateDirect((Math.ceilDiv(sizeBytes, PAGE_BYTES) + 1) * PAGE_BYTES)
                 .alignedSlice(PAGE_BYTES)
                 .slice(0, sizeBytes);
     }

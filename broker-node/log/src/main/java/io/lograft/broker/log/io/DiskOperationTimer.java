@@ -85,8 +85,8 @@ public final class DiskOperationTimer {
     }
 
     /**
-     * Starts timing an operation. {@code flushedBytes} is what an fsync has to make durable, and 0 for other
-     * operations.
+     * Starts timing an operation. {@code flushedBytes} is what an fsync or a direct write has to get to the disk,
+     * and 0 for other operations.
      */
     public Running begin(Kind kind, long flushedBytes) {
         Running operation = new Running(kind, flushedBytes);

@@ -3,6 +3,7 @@ package io.lograft.broker.log.io;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * An open file of the log storage layer. Any thread may read, even during a write, but only one thread at a time may
@@ -25,6 +26,14 @@ public interface LogFile extends Closeable {
      * written.
      */
     void write(long position, ByteBuffer... sources) throws IOException;
+
+    /**
+     * Opens a reservation, which has no space yet. Returns empty if the platform has none, or descriptors are short. The file
+     * must not be cut while it is open.
+     */
+    default Optional<FileReservation> openReservation() throws IOException {
+        return Optional.empty();
+    }
 
     /** Cuts the file; does nothing where it is not longer. */
     void truncate(long sizeBytes) throws IOException;

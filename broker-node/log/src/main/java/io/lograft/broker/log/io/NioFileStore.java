@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 
 /**
  * The {@link FileStore} on a real file system. Thread-safe, but threads must not be interrupted during a call. Only a
@@ -47,6 +48,7 @@ public final class NioFileStore implements FileStore {
 
     private final Path root;
     private final OpenFileCache openFiles;
+    private final Function<Path, Optional<FileReservation>> reservations;
     /** Held exclusively while a path is given to another file. */
     private final ReadWriteLock names = new ReentrantReadWriteLock();
 
@@ -61,6 +63,11 @@ public final class NioFileStore implements FileStore {
 
     /** The root must exist. Several stores may share the limit of open files. */
     public NioFileStore(Path root, OpenFileCache openFiles) {
+        this(root, openFiles, LinuxFileReservation::open);
+    }
+
+    NioFileStore(Path root, OpenFileCache openFiles, Function<Path, Optional<FileReservation>> reservations) {
+        this.reservations = reservations;
         this.root = root.toAbsolutePath().normalize();
         this.openFiles = openFiles;
     }
@@ -120,6 +127,25 @@ public final class NioFileStore implements FileStore {
             boolean isSupported = openFiles.openWithEviction(() -> DirectIo.tryWrite(resolve(path)));
             channel.truncate(0);
             return isSupported ? DirectIo.OPTIONS : READ_WRITE;
+        }
+    }
+
+    /** Opens a reservation by the file's path. Returns empty if that may belong to another file by now. */
+    Optional<FileReservation> openReservation(NioLogFile file) {
+        Lock lock = lockAgainstRenames();
+        try {
+            boolean hasPath =
+                    filesByPath.getOrDefault(file.pathNow(), List.of()).contains(file);
+            if (!hasPath || !openFiles.addReservation()) {
+                return Optional.empty();
+            }
+            Optional<FileReservation> opened = reservations.apply(resolve(file.pathNow()));
+            if (opened.isEmpty()) {
+                openFiles.removeReservation();
+            }
+            return opened;
+        } finally {
+            lock.unlock();
         }
     }
 

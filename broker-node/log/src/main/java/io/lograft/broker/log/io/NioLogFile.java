@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
@@ -269,6 +271,45 @@ final class NioLogFile implements LogFile {
     private synchronized void checkFailure() throws IOException {
         if (failure != null) {
             throw new IOException(path + ": earlier writes could not be fsynced", failure);
+        }
+    }
+
+    @Override
+    public Optional<FileReservation> openReservation() throws IOException {
+        RefCountedFileChannel open = store.openFiles().openWithEviction(this::reopen);
+        Optional<FileReservation> opened = store.openReservation(this);
+        if (opened.isEmpty()) {
+            open.release();
+        }
+        store.openFiles().closeSurplus(store);
+        return opened.map(reservation -> new Reservation(reservation, open));
+    }
+
+    /** Keeps the file's descriptor open, and makes the next fsync cover the direct writes. */
+    private final class Reservation extends ForwardingReservation {
+        private final RefCountedFileChannel open;
+
+        Reservation(FileReservation reservation, RefCountedFileChannel open) {
+            super(reservation);
+            this.open = open;
+        }
+
+        @Override
+        public boolean writeDirectly(long position, List<ByteBuffer> pages) throws IOException {
+            checkFailure();
+            endRange();
+            try {
+                return super.writeDirectly(position, pages);
+            } finally {
+                changed();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            store.openFiles().removeReservation();
+            open.release();
+            super.close();
         }
     }
 

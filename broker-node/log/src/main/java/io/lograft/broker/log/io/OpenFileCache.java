@@ -18,6 +18,7 @@ public final class OpenFileCache {
     private final LinkedHashSet<RefCountedFileChannel> handles = new LinkedHashSet<>();
 
     private final LinkedHashSet<RefCountedFileChannel> kept = new LinkedHashSet<>();
+    private int reservations;
     private long opened;
 
     /** Creates an empty cache with this limit. */
@@ -35,7 +36,7 @@ public final class OpenFileCache {
 
     /** How many are open now. */
     public synchronized int count() {
-        return handles.size() + kept.size();
+        return handles.size() + kept.size() + reservations;
     }
 
     /** How often a file was opened; if it grows all the time, the limit is too low for the files in use. */
@@ -47,6 +48,20 @@ public final class OpenFileCache {
     synchronized void add(RefCountedFileChannel handle) {
         opened++;
         handles.add(handle);
+    }
+
+    /**
+     * Counts the descriptor of a {@link FileReservation}, and returns false if there are too many. Each also keeps its file
+     * open, so together they take at most half of the limit.
+     */
+    synchronized boolean addReservation() {
+        boolean hasRoom = reservations < filesMax / 4;
+        reservations += hasRoom ? 1 : 0;
+        return hasRoom;
+    }
+
+    synchronized void removeReservation() {
+        reservations--;
     }
 
     /** Opens a file or a directory. */
@@ -87,7 +102,7 @@ public final class OpenFileCache {
     }
 
     private synchronized RefCountedFileChannel retireAbove(int count, Predicate<NioLogFile> mayClose) {
-        boolean isSurplus = handles.size() + kept.size() > count;
+        boolean isSurplus = count() > count;
         for (int attempts = isSurplus ? 2 * handles.size() : 0; attempts > 0; attempts--) {
             Iterator<RefCountedFileChannel> first = handles.iterator();
             RefCountedFileChannel handle = first.next();

@@ -3,6 +3,8 @@ package io.lograft.broker.log.io;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A {@link LogFile} that can give up the store's open file, which takes about 300 bytes of heap, and opens it again by its
@@ -111,6 +113,46 @@ public final class ReleasableLogFile implements LogFile {
             file.write(position, sources);
         } finally {
             endUse(true);
+        }
+    }
+
+    /** The file counts as in use while the reservation is open. */
+    @Override
+    public Optional<FileReservation> openReservation() throws IOException {
+        LogFile file = beginUse();
+        try {
+            Optional<FileReservation> opened = file.openReservation();
+            if (opened.isPresent()) {
+                beginUse();
+            }
+            return opened.map(Reservation::new);
+        } finally {
+            endUse(false);
+        }
+    }
+
+    private final class Reservation extends ForwardingReservation {
+        Reservation(FileReservation reservation) {
+            super(reservation);
+        }
+
+        @Override
+        public boolean writeDirectly(long position, List<ByteBuffer> pages) throws IOException {
+            beginUse();
+            try {
+                return super.writeDirectly(position, pages);
+            } finally {
+                endUse(true);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                super.close();
+            } finally {
+                endUse(false);
+            }
         }
     }
 

@@ -175,6 +175,37 @@ public final class TimedFileStore implements FileStore {
         }
 
         @Override
+        public Optional<FileReservation> openReservation() throws IOException {
+            return call(DiskOperationTimer.Kind.OTHER, file::openReservation).map(TimedReservation::new);
+        }
+
+        private final class TimedReservation extends ForwardingReservation {
+            TimedReservation(FileReservation reservation) {
+                super(reservation);
+            }
+
+            @Override
+            public boolean extendTo(long sizeBytes) throws IOException {
+                return call(DiskOperationTimer.Kind.OTHER, () -> super.extendTo(sizeBytes));
+            }
+
+            @Override
+            public boolean writeDirectly(long position, List<ByteBuffer> pages) throws IOException {
+                long bytes = 0;
+                for (ByteBuffer each : pages) {
+                    bytes += each.remaining();
+                }
+                unforcedBytes.addAndGet(bytes);
+                DiskOperationTimer.Running write = timer.begin(DiskOperationTimer.Kind.WRITE, bytes);
+                try {
+                    return super.writeDirectly(position, pages);
+                } finally {
+                    directWritesMs.addAndGet(write.end());
+                }
+            }
+        }
+
+        @Override
         public void force() throws IOException {
             DiskOperationTimer.Running fsync = timer.begin(DiskOperationTimer.Kind.FSYNC, unforcedBytes.getAndSet(0));
             try {

@@ -95,6 +95,9 @@ public final class FaultyFileStore implements FileStore {
     private static final class Contents {
         private byte[] bytes = new byte[64];
         private int size;
+        /** The size up to which the file has its blocks, so that no write finds the disk full. */
+        private long reservedEnd;
+
         private long modifiedMs;
         private boolean isUnreadable;
         private final List<Change> unforced = new ArrayList<>();
@@ -121,6 +124,11 @@ public final class FaultyFileStore implements FileStore {
             ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOfRange(bytes, newSize, size));
             unforced.add(new Change(newSize, cut, size, 0));
             size = newSize;
+            reservedEnd = 0;
+        }
+
+        long usedBytes() {
+            return Math.max(size, reservedEnd);
         }
 
         void undoTo(int kept) {
@@ -290,6 +298,13 @@ public final class FaultyFileStore implements FileStore {
     /** Whose time files get when they are written to. */
     public synchronized void clock(LongSupplier wallMs) {
         clock = wallMs;
+    }
+
+    /** Returns the space that files have reserved, and not written to. */
+    public synchronized long reservedBeyondEnds() {
+        return names.values().stream()
+                .mapToLong(contents -> contents.usedBytes() - contents.size)
+                .sum();
     }
 
     /** Paths of the files that are open. */
@@ -542,7 +557,7 @@ public final class FaultyFileStore implements FileStore {
     }
 
     private long usedBytes() {
-        return names.values().stream().mapToLong(contents -> contents.size).sum();
+        return names.values().stream().mapToLong(Contents::usedBytes).sum();
     }
 
     @Override
@@ -619,12 +634,50 @@ public final class FaultyFileStore implements FileStore {
                     all.put(source);
                 }
                 all.flip();
-                operate(() -> contents.write(position, all.slice(0, count / 2)));
-                if (capacityBytes < Long.MAX_VALUE && usedBytes() + count > capacityBytes) {
+                boolean takesRoom = position + count > contents.reservedEnd;
+                operate(() -> contents.write(position, all.slice(0, count / 2)), takesRoom);
+                if (takesRoom && capacityBytes < Long.MAX_VALUE && usedBytes() + count > capacityBytes) {
                     throw new DiskFullException("no space left for " + count + " bytes", null);
                 }
                 contents.write(position, all);
                 contents.modifiedMs = clock.getAsLong();
+            }
+        }
+
+        @Override
+        public Optional<FileReservation> openReservation() throws IOException {
+            synchronized (FaultyFileStore.this) {
+                require(true);
+                return lacksDescriptors ? Optional.empty() : Optional.of(new Reservation());
+            }
+        }
+
+        /** A direct write is durable no sooner than any other, so this disk treats both alike. */
+        private final class Reservation implements FileReservation {
+            @Override
+            public boolean extendTo(long sizeBytes) throws IOException {
+                synchronized (FaultyFileStore.this) {
+                    require(true);
+                    boolean hasRoom = sizeBytes - contents.usedBytes() <= usableBytes();
+                    if (hasRoom) {
+                        contents.reservedEnd = Math.max(contents.reservedEnd, sizeBytes);
+                    }
+                    return hasRoom;
+                }
+            }
+
+            @Override
+            public boolean writeDirectly(long position, List<ByteBuffer> pages) throws IOException {
+                write(position, pages.toArray(ByteBuffer[]::new));
+                return true;
+            }
+
+            @Override
+            public void close() throws IOException {
+                synchronized (FaultyFileStore.this) {
+                    require(true);
+                    contents.reservedEnd = 0;
+                }
             }
         }
 

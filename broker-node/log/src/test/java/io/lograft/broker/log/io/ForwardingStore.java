@@ -113,6 +113,11 @@ public abstract class ForwardingStore implements FileStore {
         }
 
         @Override
+        public Optional<FileReservation> openReservation() throws IOException {
+            return file.openReservation();
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             file.truncate(sizeBytes);
         }
