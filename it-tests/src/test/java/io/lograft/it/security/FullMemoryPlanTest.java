@@ -238,6 +238,8 @@ final class FullMemoryPlanTest {
             case LOG_TAILS -> clients::appendToLogTail;
             // A read counts only until its consumer takes it, which no client can delay.
             case DISK_READS -> () -> {};
+            // A write buffer is emptied within milliseconds, and a full pool refuses nothing.
+            case WRITE_BUFFERS -> () -> {};
             case REST_BODIES -> clients::leaveRestBodyUnfinished;
             case REGISTRY_BODIES -> clients::leaveRegistryBodyUnfinished;
             case HTTP_RESPONSES -> clients::leaveHttpResponseUnread;

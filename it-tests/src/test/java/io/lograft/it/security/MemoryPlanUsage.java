@@ -66,7 +66,7 @@ record MemoryPlanUsage(String page) {
                     case REMOTE_CACHE, MIRRORS -> limit(part) / 8 * 5;
                     // Manifests have no limit.
                     case REMOTE_MANIFESTS -> 1;
-                    case DISK_READS -> 0;
+                    case DISK_READS, WRITE_BUFFERS -> 0;
                     case LOG_TAILS -> limit(part) / 4 * 3;
                     default ->
                         switch (part.kind()) {

@@ -113,7 +113,9 @@ public enum Feature {
     /** Includes the partition's number in {@code partition.metadata}. */
     INVENTORY_CHANGES(10, "an inventory that grows by its changes"),
     /** Includes the removed directories of brokers, and the directory in a replica's report. */
-    RETURNING_LOGS(10, "logs that count again when they return, or are found in another log directory");
+    RETURNING_LOGS(10, "logs that count again when they return, or are found in another log directory"),
+    /** Includes the marker file from which a start learns that a kill may have lost unflushed records. */
+    WRITE_BUFFERS(10, "write buffers");
 
     private final int version;
     private final String description;

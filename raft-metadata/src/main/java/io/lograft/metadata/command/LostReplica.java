@@ -72,7 +72,7 @@ public record LostReplica(
         DISK,
         /**
          * An unflushed tail written under {@code flush.mode=os} or {@code quorum} may be gone, because the machine may have stopped
-         * uncleanly.
+         * uncleanly, or the process has ended with records in its write buffers.
          */
         UNFLUSHED_TAIL,
         /**

@@ -15,7 +15,7 @@ import java.util.Optional;
  * as long as no disk has a fault:
  *
  * <ul>
- *   <li>One replica has lost no unflushed records, because it had fsynced them or its machine has kept running.
+ *   <li>One replica has lost no unflushed records, because it had fsynced them or the page cache has kept them.
  *   <li>Or the commit mode is QUORUM, in which at most one replica lacks an fsync, and there are two.
  * </ul>
  *

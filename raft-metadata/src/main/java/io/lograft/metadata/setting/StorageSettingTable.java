@@ -3,6 +3,7 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedSettingValues.list;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.longs;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
@@ -29,6 +30,12 @@ public final class StorageSettingTable {
             .byDefault(64 << 20)
             .described("The size of the journal in each log directory, which lets all partitions there share one fsync."
                     + " It takes at most a hundredth of the disk. With 0, each partition fsyncs its own files.");
+
+    public static final Setting<Long> WRITE_BUFFER_BYTES = ROWS.broker("log.write.buffer.bytes", longs(0, 16L << 30))
+            .described(
+                    "The memory outside the heap in which busy partitions collect their appends, for all log directories"
+                            + " together. Each such partition needs 512 KiB. The default is 4 MiB plus 5 % of the heap beyond"
+                            + " 256 MiB, and at most 256 MiB. With 0, each append is written at once.");
 
     public static final Setting<Long> MOVE_BYTES_PER_SECOND = ROWS.broker(
                     "replica.alter.log.dirs.io.max.bytes.per.second",

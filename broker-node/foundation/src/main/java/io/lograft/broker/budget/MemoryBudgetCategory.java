@@ -45,7 +45,8 @@ public enum MemoryBudgetCategory {
     READ_CACHE(Kind.BUFFERS),
     FETCHES_OF_BROKERS(Kind.BUFFERS),
     RELAYED_RESPONSES(Kind.BUFFERS),
-    UNVERIFIED_BROKERS(Kind.BUFFERS);
+    UNVERIFIED_BROKERS(Kind.BUFFERS),
+    WRITE_BUFFERS(Kind.BUFFERS);
 
     /** How the memory of a category is kept within the JVM's. */
     public enum Kind {
@@ -55,7 +56,7 @@ public enum MemoryBudgetCategory {
         STATE,
         /** What is released within seconds. It counts against the {@link HeapBudget}. */
         REQUESTS,
-        /** Network buffers outside the heap. The JVM allows as much of them as heap, and their limits fit that. */
+        /** Buffers outside the heap, for the network and the disks. The JVM allows as much of them as heap, and their limits fit that. */
         BUFFERS
     }
 

@@ -134,6 +134,7 @@ public final class MemoryPlan {
             case READ_CACHE -> 8 * MIB + sized(0, 5);
             case FETCHES_OF_BROKERS, RELAYED_RESPONSES -> sized(12, 6);
             case UNVERIFIED_BROKERS -> Math.max(ONE_REQUEST_BYTES, sized(32, 8));
+            case WRITE_BUFFERS -> Math.min(sized(4, 5), 256 * MIB);
         };
     }
 

@@ -72,7 +72,7 @@ public interface BrokerMetrics {
     /** A segment left its log and was deleted, by retention or a deletion of records. */
     void deleted(long bytes);
 
-    /** Records the duration of an append to the page cache. */
+    /** Records the duration of an append to the write buffer or the page cache. */
     void appendTook(long nanos);
 
     /** Records the duration of one partition's round of fsyncs, or of one fsync of a journal. */

@@ -168,7 +168,11 @@ public enum Metric {
             Type.SUMMARY,
             "lograft_commit_seconds",
             "The time from a batch's arrival to its acknowledgement, with acks=all."),
-    APPEND_TIME(Section.RECORDS, Type.SUMMARY, "lograft_append_seconds", "The time of one append to the page cache."),
+    APPEND_TIME(
+            Section.RECORDS,
+            Type.SUMMARY,
+            "lograft_append_seconds",
+            "The time of one append to the write buffer or the page cache."),
     FLUSH_TIME(
             Section.RECORDS,
             Type.SUMMARY,

@@ -102,8 +102,8 @@ final class MemoryPlanTest {
                 expected,
                 "requests",
                 rows(Kind.REQUESTS) + row("**what state always leaves to requests**", MemoryPlan::requestBytesMin));
-        expected = withTable(
-                expected, "network buffers", rows(Kind.BUFFERS) + row("**sum**", plan -> total(plan, Kind.BUFFERS)));
+        expected =
+                withTable(expected, "buffers", rows(Kind.BUFFERS) + row("**sum**", plan -> total(plan, Kind.BUFFERS)));
 
         assertPageIs(PAGE, expected);
     }
@@ -116,7 +116,7 @@ final class MemoryPlanTest {
                         plan -> total(plan, Kind.FEATURE))
                 + row("state, at most: connections, producers, groups", plan -> stateBytes(plan, ALL_FEATURES))
                 + row("requests, at least", MemoryPlan::requestBytesMin)
-                + row("network buffers, outside the heap", plan -> total(plan, Kind.BUFFERS));
+                + row("buffers for the network and the disks, outside the heap", plan -> total(plan, Kind.BUFFERS));
 
         assertPageIs(SIZING_PAGE, withTable(Files.readString(SIZING_PAGE), "total", totals));
     }
@@ -195,6 +195,7 @@ final class MemoryPlanTest {
             case LARGE_FRAMES -> "large HTTP/2 frames";
             case KAFKA_FETCHES -> "unread records of Kafka fetches";
             case READ_CACHE -> "the read cache";
+            case WRITE_BUFFERS -> "the write buffers of busy partitions (`log.write.buffer.bytes`)";
             case FETCHES_OF_BROKERS -> "records that brokers fetch for their clients";
             case RELAYED_RESPONSES -> "relayed streams (`relayed-responses`)";
             case UNVERIFIED_BROKERS -> "brokers without certificates (`unverified-brokers`)";

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.buffer.BufferedLogFile.Route;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.io.DiskFullException;
@@ -8,6 +9,7 @@ import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordBatch;
@@ -27,13 +29,15 @@ final class LogAppender {
     private final PartitionFiles files;
     private final LogStartOffsetTracker start;
     private final LogFlushTracker flushTracker;
+    private final LogWriteBackTracker writeBacks;
     private boolean hasFollowerReaders;
 
-    /** Whether the tail cache has its batches only for the journal, as on a follower without consumers. */
+    /** Whether the tail cache has its batches only for the journal, as on a follower without consumers or a write buffer. */
     private boolean isCachingForJournal;
 
-    LogAppender(TopicPartition name, PartitionLogState contents) {
+    LogAppender(TopicPartition name, PartitionLogState contents, LogWriteBackTracker writeBacks) {
         this.name = name;
+        this.writeBacks = writeBacks;
         this.contents = contents;
         this.files = contents.files();
         this.start = contents.start();
@@ -59,12 +63,18 @@ final class LogAppender {
         makeRoomFor(size, placed.lastOffset(), nowMs);
         flushTracker.beforeAppend(leaderEpoch, placed.baseOffset());
         RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
-        contents.active().write(batch.duplicate(), nowMs);
+        write(batch.duplicate(), Route.CACHED, nowMs);
         contents.recordBatch(placed, batch, batch.position(), nowMs);
         isCachingForJournal = false;
         contents.tail().append(new LogTailCache.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
         contents.publish();
         return AppendResult.Appended.of(List.of(placed), size);
+    }
+
+    /** With {@code flush.mode=os} a batch is acknowledged before its flush, so it must survive the end of the process. */
+    private void write(ByteBuffer batches, Route route, long nowMs) throws IOException {
+        writeBacks.appended(batches.remaining());
+        contents.active().write(batches, contents.view().flushMode() == FlushMode.OS ? Route.UNBUFFERED : route, nowMs);
     }
 
     void cacheAsFollower(boolean hasReaders) {
@@ -91,11 +101,13 @@ final class LogAppender {
             List<BatchHeader> run =
                     StoredBatchChecks.firstThatFit(left, room, contents.active().baseOffset());
             int size = StoredBatchChecks.sizeBytes(run);
-            isCachingForJournal = !hasFollowerReaders && flushTracker.expectsJournal(contents.active(), size);
+            isCachingForJournal = !hasFollowerReaders
+                    && !contents.active().log().isBuffered()
+                    && flushTracker.expectsJournal(contents.active(), size);
             for (BatchHeader header : run) {
                 flushTracker.beforeAppend(header.leaderEpoch(), header.baseOffset());
             }
-            contents.active().write(batches.slice(at, size), nowMs);
+            write(batches.slice(at, size), needsPageCacheAsFollower() ? Route.CACHED : Route.DIRECT, nowMs);
             for (BatchHeader header : run) {
                 contents.recordBatch(header, batches, at, nowMs);
                 if (hasFollowerReaders || isCachingForJournal) {
@@ -146,10 +158,14 @@ final class LogAppender {
             // The collector would copy batches that nothing reads from generation to generation.
             contents.tail().clear();
         }
-        // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
-        if (!contents.config().cleanup().compacts()) {
+        if (!needsPageCacheAsFollower()) {
             flushTracker.followed(contents.active());
         }
+    }
+
+    /** The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups. */
+    private boolean needsPageCacheAsFollower() {
+        return hasFollowerReaders || contents.config().cleanup().compacts();
     }
 
     /** Drops the cached batches that only the journal needed, after the flushed offset has risen. */

@@ -192,6 +192,7 @@ public final class LogDamage {
     }
 
     private boolean setAside(List<Segment> segments) throws IOException {
+        contents.stopBuffering();
         return new TruncatedLogArchive(contents.files().store())
                 .setAsideLinks(
                         name,

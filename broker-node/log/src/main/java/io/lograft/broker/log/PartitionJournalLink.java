@@ -22,9 +22,8 @@ import java.util.Optional;
  *   <li>Retention and compaction wait for the flush that fsyncs the closed segment and deletes its marker file.
  * </ul>
  *
- * <p>The journal takes its bytes from the {@code LogTailCache}, and reads the segment only when the tails' memory is
- * used up. Each append is still written to its segment at once. Holding appends back would save that write. But after a
- * kill only the journal would have them, and a full disk would show after the acknowledgement.
+ * <p>The journal takes its bytes from the {@code LogTailCache}. If that lacks them, it reads the segment, and a busy segment
+ * has them in its write buffer.
  *
  * <p>Owned by: partition loop.
  */
@@ -34,15 +33,6 @@ final class PartitionJournalLink {
      * default size still fit. Above this size the journal saves no CPU time.
      */
     static final int ROUND_BYTES_MAX = 64 << 10;
-
-    /**
-     * A journaled segment is forced once in so many bytes. Otherwise a turn of the journal would write half of the
-     * journal's size at once, and every commit would wait behind that.
-     */
-    static final int FORCE_INTERVAL_BYTES = 512 << 10;
-
-    /** The multiplier of Fibonacci hashing, which spreads consecutive numbers evenly. */
-    private static final int GOLDEN_RATIO = 0x9E3779B9;
 
     /**
      * The journal marker files that a flush deletes and creates once it has fsynced the segments.
@@ -98,17 +88,9 @@ final class PartitionJournalLink {
         JournalEntry entry = new JournalEntry(
                 partition, mark.number(), position, active.sizeBytes() - position, active.nextOffset());
         boolean fits = isSmall(entry.sizeBytes()) && entry.storedBytes() <= journal.entriesBytesMax();
-        return fits && !isForceDue(entry)
+        return fits
                 ? Optional.of(new JournalWrite(entry, active.log(), tail.last(entry.sizeBytes(), active.nextOffset())))
                 : Optional.empty();
-    }
-
-    /** Each partition has its own phase, so that partitions which grow alike are not all forced at once. */
-    private boolean isForceDue(JournalEntry entry) {
-        int phase = partition.hashCode() * GOLDEN_RATIO;
-        return entry.position() >= FORCE_INTERVAL_BYTES
-                && Math.floorMod(entry.position() + phase, FORCE_INTERVAL_BYTES) + entry.sizeBytes()
-                        >= FORCE_INTERVAL_BYTES;
     }
 
     /**

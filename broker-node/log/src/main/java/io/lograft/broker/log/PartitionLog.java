@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
@@ -37,7 +38,8 @@ import java.util.function.Supplier;
 
 /**
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
- * LogReader}, {@link LogTruncation}, {@link LogSegmentMaintenance} and {@link LogFlushTracker}.
+ * LogReader}, {@link LogTruncation}, {@link LogSegmentMaintenance}, {@link LogFlushTracker} and {@link
+ * LogWriteBackTracker}.
  *
  * <p>Owned by the partition loop: every change runs there, or on a thread that it has lent the log to.
  * Methods marked "any thread" read from an immutable view;
@@ -51,6 +53,7 @@ public final class PartitionLog {
     private final TopicId topicId;
     private final PartitionLogState contents;
     private final LogFlushTracker flushTracker;
+    private final LogWriteBackTracker writeBacks;
     private final LogAppender appender;
     private final LogTruncation truncation;
     private final LogSegmentMaintenance maintenance;
@@ -61,11 +64,13 @@ public final class PartitionLog {
             throws IOException {
         this.name = name;
         this.topicId = opened.metadata().topicId();
-        this.contents = new PartitionLogState(new PartitionId(topicId, name.partition()), files, config, opened);
+        PartitionId id = new PartitionId(topicId, name.partition());
+        this.contents = new PartitionLogState(id, files, config, opened);
+        this.writeBacks = new LogWriteBackTracker(id, contents);
         this.flushTracker = contents.flushTracker();
         CompactionProgressTracker compactions =
                 new CompactionProgressTracker(files, contents.active().nextOffset());
-        this.appender = new LogAppender(name, contents);
+        this.appender = new LogAppender(name, contents, writeBacks);
         this.truncation = new LogTruncation(name, contents, compactions);
         this.maintenance = new LogSegmentMaintenance(contents, compactions);
         this.damage = new LogDamage(name, topicId, contents, compactions, maintenance);
@@ -364,6 +369,7 @@ public final class PartitionLog {
      * to be flushed.
      */
     public boolean tick(long nowMs) throws IOException {
+        writeBacks.tick();
         return !truncation.isUnfinished() && maintenance.tick(nowMs);
     }
 
@@ -587,8 +593,30 @@ public final class PartitionLog {
             return false;
         }
         appender.flushed();
+        writeBacks.flushed(round);
         contents.publish();
         return true;
+    }
+
+    /**
+     * Returns the background work on the log's write buffer that is due. Call it after appends, flushes and ticks, unless
+     * such work is in flight. A log for which it is never called buffers nothing.
+     */
+    public Optional<SegmentWriteBack> beginWriteBack(WriteBufferPool pool) {
+        return writeBacks.begin(pool);
+    }
+
+    /** Completes the work after {@link SegmentWriteBack#run} has returned or failed. */
+    public void completeWriteBack(SegmentWriteBack writeBack) {
+        writeBacks.complete(writeBack);
+    }
+
+    /** Frees the disk space that a crashed process may have reserved. It had only the last two segments in use. */
+    public void freeFormerReservations() throws IOException {
+        List<Segment> segments = contents.segments();
+        for (Segment segment : segments.subList(Math.max(0, segments.size() - 2), segments.size())) {
+            segment.log().freeFormerReservation();
+        }
     }
 
     /** Any thread. The mode in the partition's own file, which counts at a start instead of the configuration. */
@@ -602,6 +630,8 @@ public final class PartitionLog {
      */
     public void recordFlushMode(FlushMode mode) throws IOException {
         if (mode != flushMode()) {
+            // With OS the whole log counts as safe from a kill.
+            contents.stopBuffering();
             contents.files().writeFlushMode(topicId, mode);
             contents.publishFlushMode(mode);
         }
@@ -648,7 +678,7 @@ public final class PartitionLog {
                 contents.segments(), contents.producers(), contents.epochs().lastEpoch());
     }
 
-    /** Closes the files as they are; for a failed directory, a deleted partition, and tests of crashes. */
+    /** Closes the files without an fsync; for a failed directory, a deleted partition, and tests of crashes. */
     public void abandon() {
         contents.tail().clear();
         contents.publish();

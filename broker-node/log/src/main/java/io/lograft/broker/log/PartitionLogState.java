@@ -177,6 +177,13 @@ final class PartitionLogState {
         return config.rollBytes(sealed.sizeBytes());
     }
 
+    /** Writes all buffered appends to the segments' files. */
+    void stopBuffering() throws IOException {
+        for (Segment segment : segments) {
+            segment.log().stopBuffering();
+        }
+    }
+
     /** Frees the memory of the closed segments' open files. A read opens its file again. */
     void releaseClosedSegments() throws IOException {
         for (Segment segment : segments.subList(0, segments.size() - 1)) {

@@ -1,9 +1,9 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.IntactBatchFinder.Boundary;
+import io.lograft.broker.log.buffer.BufferedLogFile;
 import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -26,7 +26,7 @@ final class Segment {
 
     private final SegmentFiles files;
     private final long baseOffset;
-    private final LogFile log;
+    private final BufferedLogFile log;
     private final SegmentIndexes indexes;
     private int sizeBytes;
     private long nextOffset;
@@ -122,7 +122,7 @@ final class Segment {
         return indexes;
     }
 
-    LogFile log() {
+    BufferedLogFile log() {
         return log;
     }
 
@@ -167,8 +167,13 @@ final class Segment {
      * recovery cuts off.
      */
     void write(ByteBuffer batches, long nowMs) throws IOException {
+        write(batches, BufferedLogFile.Route.UNBUFFERED, nowMs);
+    }
+
+    /** Writes batches at the end by this route. */
+    void write(ByteBuffer batches, BufferedLogFile.Route route, long nowMs) throws IOException {
         hasRemains = true;
-        log.write(sizeBytes, batches);
+        log.append(sizeBytes, batches, route);
         hasRemains = false;
         if (isEmpty()) {
             firstAppendMs = nowMs;

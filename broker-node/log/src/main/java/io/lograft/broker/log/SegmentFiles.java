@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.buffer.BufferedLogFile;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
@@ -20,6 +21,7 @@ final class SegmentFiles implements ReleasableLogFile.Location {
     private final PartitionFiles directory;
     private final long baseOffset;
     private final ReleasableLogFile log;
+    private final BufferedLogFile bufferedLog;
     private final ReleasableLogFile offsetIndex;
     private final ReleasableLogFile timeIndex;
 
@@ -27,6 +29,7 @@ final class SegmentFiles implements ReleasableLogFile.Location {
         this.directory = directory;
         this.baseOffset = baseOffset;
         this.log = releasable(KINDS.get(0), aside, opened.get(0));
+        this.bufferedLog = new BufferedLogFile(log);
         this.offsetIndex = releasable(KINDS.get(1), aside, opened.get(1));
         this.timeIndex = releasable(KINDS.get(2), aside, opened.get(2));
     }
@@ -81,8 +84,8 @@ final class SegmentFiles implements ReleasableLogFile.Location {
         return baseOffset;
     }
 
-    LogFile log() {
-        return log;
+    BufferedLogFile log() {
+        return bufferedLog;
     }
 
     LogFile offsetIndex() {
@@ -105,7 +108,7 @@ final class SegmentFiles implements ReleasableLogFile.Location {
 
     /** Returns the three files, the log file first. */
     List<LogFile> all() {
-        return List.of(log, offsetIndex, timeIndex);
+        return List.of(bufferedLog, offsetIndex, timeIndex);
     }
 
     /** Frees the memory of the files that are idle and durable, until their next use. */

@@ -39,6 +39,8 @@ final class TruncatedLogArchive {
         List<Part> parts = new ArrayList<>();
         for (int i = view.segmentOf(offset); i < view.segmentCount(); i++) {
             SegmentView segment = view.segment(i);
+            // The parts are read by their files' names, which do not show a write buffer.
+            segment.log().force();
             if (offset > segment.baseOffset() && offset < segment.nextOffset()) {
                 SegmentBatchScanner first = segment.seek(offset);
                 parts.add(new Part(

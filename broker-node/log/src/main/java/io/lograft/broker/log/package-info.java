@@ -4,14 +4,15 @@
  * log.directory} opens, creates and deletes the logs of a log directory.
  *
  * <p>A partition's log is changed by the loop that owns the partition, and by it alone. Other threads read through an
- * immutable view that each change publishes with one volatile write. The only work that leaves the loop is a
- * {@link io.lograft.broker.log.PartitionFlushRound}, which forces files on a flush thread.
+ * immutable view that each change publishes with one volatile write. Two kinds of work leave the loop for a
+ * flush thread: a {@link io.lograft.broker.log.PartitionFlushRound} forces files, and a {@link
+ * io.lograft.broker.log.SegmentWriteBack} looks after the write buffer.
  *
  * <p>The {@code .log} files are the source of truth. Indexes, snapshots and the epoch history can be rebuilt from them.
  * Two files cannot: {@code partition.metadata} is restored from the directory's inventory, and {@code
  * compaction-checkpoint} has a copy. {@code docs/internals/format/segment.md} describes all files.
  *
- * <p>Uses {@code log.io}, {@code log.state}, {@code log.cache}, {@code log.config}, {@code log.compact}, {@code
+ * <p>Uses {@code log.io}, {@code log.buffer}, {@code log.state}, {@code log.cache}, {@code log.config}, {@code log.compact}, {@code
  * log.damage}, {@code log.journal}, {@code log.retention}, {@code budget}, {@code model} and {@code record}.
  */
 package io.lograft.broker.log;

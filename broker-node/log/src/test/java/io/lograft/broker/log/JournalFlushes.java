@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.journal.JournalSpaceReclaimTask;
 import io.lograft.broker.log.journal.JournalWrite;
 import io.lograft.broker.log.journal.WriteAheadJournal;
@@ -42,6 +43,14 @@ final class JournalFlushes {
             if (release.failure().isPresent()) {
                 throw release.failure().get();
             }
+        }
+    }
+
+    /** Runs all background work that is due. */
+    static void writeBack(PartitionLog log, WriteBufferPool pool) throws IOException {
+        for (var step = log.beginWriteBack(pool); step.isPresent(); step = log.beginWriteBack(pool)) {
+            step.get().run();
+            log.completeWriteBack(step.get());
         }
     }
 }

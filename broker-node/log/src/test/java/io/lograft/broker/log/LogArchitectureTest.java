@@ -69,6 +69,14 @@ final class LogArchitectureTest {
             .resideInAnyPackage("io.lograft.broker.log.cache", "java..");
 
     @ArchTest
+    static final ArchRule A_WRITE_BUFFER_KNOWS_NO_LOG = classes()
+            .that()
+            .resideInAPackage("io.lograft.broker.log.buffer")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("io.lograft.broker.log.buffer", "io.lograft.broker.log.io", "java..");
+
+    @ArchTest
     static final ArchRule THE_JOURNAL_KNOWS_NO_LOG = classes()
             .that()
             .resideInAPackage("io.lograft.broker.log.journal")

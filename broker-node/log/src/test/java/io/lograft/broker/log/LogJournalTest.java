@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.lograft.broker.log.buffer.WriteBufferConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.directory.LogDirectory;
@@ -408,18 +409,22 @@ final class LogJournalTest {
     }
 
     @Test
-    void kafkasDefaultBatchesUseTheJournalAndTheirSegmentsAreForcedInTurns() throws IOException {
+    void kafkasDefaultBatchesUseTheJournalAndTheirSegmentsAreForcedInTurnsInTheBackground() throws IOException {
         List<PartitionLog> busy = logs.subList(0, 8);
         String value = "x".repeat(16_000);
-        int roundsPerInterval = Math.ceilDiv(PartitionJournalLink.FORCE_INTERVAL_BYTES, value.length());
+        int roundsPerInterval = Math.ceilDiv(WriteBufferConfig.NONE.writeBackBytes(), value.length());
         List<Integer> forcedCounts = new ArrayList<>();
         for (int round = 0; round < 3 * roundsPerInterval; round++) {
-            forcedCounts.add(busy.size() - write(busy, value));
+            assertThat(write(busy, value)).isEqualTo(busy.size());
+            long before = store.forces();
+            for (PartitionLog log : busy) {
+                JournalFlushes.writeBack(log, directory.writeBuffers());
+            }
+            forcedCounts.add((int) (store.forces() - before));
             JournalFlushes.release(journal);
         }
 
-        assertThat(forcedCounts.subList(0, roundsPerInterval)).containsOnly(0);
         assertThat(forcedCounts).allMatch(count -> count <= 2);
-        assertThat(forcedCounts.stream().mapToInt(count -> count).sum()).isBetween(16, 17);
+        assertThat(forcedCounts.stream().mapToInt(count -> count).sum()).isBetween(24, 25);
     }
 }

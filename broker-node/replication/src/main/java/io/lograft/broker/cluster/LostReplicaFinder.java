@@ -38,9 +38,18 @@ public final class LostReplicaFinder {
      *
      * @param isNew the directory had never been used
      * @param brokerEpoch the broker epoch recorded in it, -1 for none
-     * @param tailsAreSafe the previous process's writes to the page cache have survived
+     * @param loss what the end of the previous process may have taken of the records that were not flushed
      */
-    public record StartupState(boolean isNew, long brokerEpoch, boolean tailsAreSafe) {}
+    public record StartupState(boolean isNew, long brokerEpoch, UnflushedLoss loss) {}
+
+    /** Which unflushed records a log directory may have lost. */
+    public enum UnflushedLoss {
+        NONE,
+        /** Those in write buffers, because the process ended while it had some. A log with {@code flush.mode=os} has none. */
+        BUFFERED,
+        /** All, because the page cache may be gone. */
+        ALL
+    }
 
     /** The state of one replica's log after recovery. */
     public record LogState(FlushMode mode, int lastEpoch, long logEndOffset) {

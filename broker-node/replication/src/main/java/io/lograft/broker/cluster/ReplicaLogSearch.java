@@ -16,6 +16,7 @@ import io.lograft.model.PartitionId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Looks for one replica's log in all directories of a starting broker, and words its report. The log says where it is,
@@ -113,9 +114,8 @@ final class ReplicaLogSearch {
         if (isRepaired || isHomeOldCopy() || !(homes.contains(source) || wasMovedTo(source))) {
             return Optional.of(report(LostReplica.Cause.DISK, source, isRepaired ? Optional.empty() : asMissing()));
         }
-        boolean hadTail = (log.mode() == FlushMode.OS || partition.commitMode() == FlushMode.QUORUM)
-                && !(source.found().tailsAreSafe()
-                        && homes.stream().allMatch(home -> home.found().tailsAreSafe()));
+        boolean hadTail = Stream.concat(Stream.of(source), homes.stream())
+                .anyMatch(each -> mayLackTail(each, log.mode() == FlushMode.OS));
         return Optional.of(report(causeOf(hadTail), source, Optional.empty()))
                 .filter(report -> hadTail || image.supports(Feature.COMPARED_LOGS));
     }
@@ -143,8 +143,17 @@ final class ReplicaLogSearch {
     }
 
     private boolean mayLackTail() {
-        return partition.commitMode() != FlushMode.COMMIT
-                && homes.stream().limit(1).anyMatch(home -> !home.found().tailsAreSafe());
+        return homes.stream().limit(1).anyMatch(home -> mayLackTail(home, partition.commitMode() == FlushMode.OS));
+    }
+
+    /** Unflushed records can be committed with the commit mode QUORUM, and in a log with {@code flush.mode=os}. */
+    private boolean mayLackTail(Directory directory, boolean isOs) {
+        boolean isQuorum = partition.commitMode() == FlushMode.QUORUM;
+        return switch (directory.found().loss()) {
+            case NONE -> false;
+            case BUFFERED -> isQuorum && !isOs;
+            case ALL -> isQuorum || isOs;
+        };
     }
 
     private boolean wasNeverCreated() {

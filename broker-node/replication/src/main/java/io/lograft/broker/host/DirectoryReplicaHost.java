@@ -157,7 +157,12 @@ public final class DirectoryReplicaHost {
         for (EventLoop loop : setup.loops().all()) {
             contexts.put(
                     loop,
-                    new PartitionLoopContext(loop, setup.settings().retention(), checkpoints::recordSoon, journal));
+                    new PartitionLoopContext(
+                            loop,
+                            setup.settings().retention(),
+                            checkpoints::recordSoon,
+                            journal,
+                            directory.writeBuffers()));
             TimeSlicedIteration<ReplicaRuntime> ticks =
                     new TimeSlicedIteration<>(loop, running.values(), each -> tickLog(each, loop));
             loop.scheduleEvery(LOG_TICK_MS, ticks::begin);

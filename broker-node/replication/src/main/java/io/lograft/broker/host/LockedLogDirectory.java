@@ -56,11 +56,10 @@ public final class LockedLogDirectory implements AutoCloseable {
                         disk + " holds partitions, but no meta.properties that identifies their broker;"
                                 + " restore that file, or empty the directory to have it refilled from the other replicas");
             }
-            LogDirectory.LastStop stop = directory.lastStop();
             LostReplicaFinder.StartupState found = new LostReplicaFinder.StartupState(
                     identity.isEmpty(),
                     identity.map(LogDirectory.Identity::brokerEpoch).orElse(-1L),
-                    stop.isClean() || stop.isSameBoot());
+                    unflushedLossOf(directory));
             DirectoryId id = identity.map(known -> DirectoryId.parse(known.directoryId()))
                     .orElseGet(disk::newId);
             String clusterId = identity.map(LogDirectory.Identity::clusterId).orElse("");
@@ -69,6 +68,15 @@ public final class LockedLogDirectory implements AutoCloseable {
             directory.close();
             throw failed;
         }
+    }
+
+    private static LostReplicaFinder.UnflushedLoss unflushedLossOf(LogDirectory directory) {
+        if (!directory.lastStop().isClean() && !directory.lastStop().isSameBoot()) {
+            return LostReplicaFinder.UnflushedLoss.ALL;
+        }
+        return directory.writeBuffers().wasInUseAtStart()
+                ? LostReplicaFinder.UnflushedLoss.BUFFERED
+                : LostReplicaFinder.UnflushedLoss.NONE;
     }
 
     public LogDirectory directory() {

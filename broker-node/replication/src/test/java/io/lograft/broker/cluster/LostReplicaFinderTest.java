@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
 import io.lograft.broker.cluster.LostReplicaFinder.StartupState;
+import io.lograft.broker.cluster.LostReplicaFinder.UnflushedLoss;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
@@ -77,7 +78,7 @@ class LostReplicaFinderTest {
 
     @Test
     void upToMetadataVersion8ItVouchesForWhatWasFlushedBeforeACrash() {
-        assertThat(find(new StartupState(false, LAST_UNFENCED, false), log(FlushMode.COMMIT), Set.of()))
+        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.ALL), log(FlushMode.COMMIT), Set.of()))
                 .isEmpty();
     }
 
@@ -93,9 +94,26 @@ class LostReplicaFinderTest {
     }
 
     @Test
+    void lostWriteBuffersCountLikeAPowerCutWithQuorumButNotForALogThatHadNone() {
+        raiseVersion();
+        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+        LostReplica whole = new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100);
+        StartupState afterKill = new StartupState(false, LAST_UNFENCED, UnflushedLoss.BUFFERED);
+
+        assertThat(withQuorum(UnflushedLoss.BUFFERED, FlushMode.COMMIT, List.of(SELF), List.of()))
+                .containsExactly(tail);
+        assertThat(withQuorum(UnflushedLoss.NONE, FlushMode.COMMIT, List.of(SELF), List.of()))
+                .containsExactly(whole);
+        assertThat(withQuorum(UnflushedLoss.BUFFERED, FlushMode.OS, List.of(SELF), List.of()))
+                .containsExactly(whole);
+        assertThat(find(afterKill, log(FlushMode.OS), Set.of())).containsExactly(whole);
+        assertThat(find(afterKill, log(FlushMode.COMMIT), Set.of())).containsExactly(whole);
+    }
+
+    @Test
     void everyRestartedMemberIsReportedAndALogThatWasNotFoundCountsAsEmpty() {
         raiseVersion();
-        StartupState afterKill = new StartupState(false, LAST_UNFENCED, true);
+        StartupState afterKill = new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE);
 
         assertThat(find(afterKill, log(FlushMode.OS), Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
@@ -131,7 +149,7 @@ class LostReplicaFinderTest {
     void aLogThatEndsWithAnEpochThatNoLeaderHadIsLost() {
         Map<PartitionId, LogState> logs = Map.of(IN_SYNC, new LogState(FlushMode.COMMIT, 4, 100));
 
-        assertThat(find(new StartupState(false, LAST_UNFENCED, true), logs, Set.of()))
+        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), logs, Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
@@ -140,6 +158,11 @@ class LostReplicaFinderTest {
     }
 
     private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<ReplicaReport> lost) {
+        return withQuorum(UnflushedLoss.ALL, FlushMode.COMMIT, isr, lost);
+    }
+
+    private List<LostReplica> withQuorum(
+            UnflushedLoss loss, FlushMode modeOfLog, List<BrokerId> isr, List<ReplicaReport> lost) {
         List<ReplicaAssignment> replicas =
                 image.partition(IN_SYNC).orElseThrow().replicas();
         MetadataRecord partition = new MetadataRecord.PartitionRecord(
@@ -158,8 +181,8 @@ class LostReplicaFinderTest {
                 EpochGap.NONE);
         LostReplicaFinder.Directory directory = new LostReplicaFinder.Directory(
                 DIRECTORY,
-                new StartupState(false, LAST_UNFENCED, false),
-                log(FlushMode.COMMIT),
+                new StartupState(false, LAST_UNFENCED, loss),
+                log(modeOfLog),
                 Set.of(),
                 Set.of(),
                 Map.of(),
@@ -169,7 +192,10 @@ class LostReplicaFinderTest {
 
     @Test
     void doesNotVouchForADamagedLog() {
-        assertThat(find(new StartupState(false, LAST_UNFENCED, true), Map.of(), Set.of(IN_SYNC, OUT_OF_SYNC)))
+        assertThat(find(
+                        new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE),
+                        Map.of(),
+                        Set.of(IN_SYNC, OUT_OF_SYNC)))
                 .as("only what a set counts on is lost")
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
@@ -217,44 +243,49 @@ class LostReplicaFinderTest {
 
     @Test
     void doesNotVouchForAnythingWhenTheDirectoryIsNewAndTheBrokerIsNot() {
-        assertThat(find(new StartupState(true, -1, true), Map.of(), Set.of()))
+        assertThat(find(new StartupState(true, -1, UnflushedLoss.NONE), Map.of(), Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
     @Test
     void vouchesForALogThatWasNeverMadeInADirectoryThatItHadBefore() {
-        assertThat(find(new StartupState(false, LAST_UNFENCED, true), Map.of(), Set.of()))
+        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), Map.of(), Set.of()))
                 .isEmpty();
     }
 
     @Test
     void doesNotVouchForAnOldCopyOfTheDisk() {
-        assertThat(find(new StartupState(false, LAST_UNFENCED - 1, true), log(FlushMode.COMMIT), Set.of()))
+        assertThat(find(
+                        new StartupState(false, LAST_UNFENCED - 1, UnflushedLoss.NONE),
+                        log(FlushMode.COMMIT),
+                        Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, 3, 100));
     }
 
     @Test
     void aDirectoryThatTheBrokerHadNotWhenItWasLetInIsForgetful() {
-        assertThat(LostReplicaFinder.isStaleDirectory(image, SELF, DIRECTORY, new StartupState(true, -1, true)))
+        assertThat(LostReplicaFinder.isStaleDirectory(
+                        image, SELF, DIRECTORY, new StartupState(true, -1, UnflushedLoss.NONE)))
                 .as("another directory")
                 .isTrue();
         assertThat(LostReplicaFinder.isStaleDirectory(
-                        image, SELF, DIRECTORY, new StartupState(false, LAST_UNFENCED - 1, true)))
+                        image, SELF, DIRECTORY, new StartupState(false, LAST_UNFENCED - 1, UnflushedLoss.NONE)))
                 .as("an old copy")
                 .isTrue();
         assertThat(LostReplicaFinder.isStaleDirectory(
-                        image, SELF, DIRECTORY, new StartupState(false, LAST_UNFENCED, false)))
+                        image, SELF, DIRECTORY, new StartupState(false, LAST_UNFENCED, UnflushedLoss.ALL)))
                 .isFalse();
-        assertThat(LostReplicaFinder.isStaleDirectory(image, OTHER, DIRECTORY, new StartupState(true, -1, true)))
+        assertThat(LostReplicaFinder.isStaleDirectory(
+                        image, OTHER, DIRECTORY, new StartupState(true, -1, UnflushedLoss.NONE)))
                 .as("a broker that was never let in")
                 .isFalse();
     }
 
     @Test
     void doesNotVouchForAnUnflushedTailAfterAPowerCut() {
-        assertThat(find(new StartupState(false, LAST_UNFENCED, false), log(FlushMode.OS), Set.of()))
+        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.ALL), log(FlushMode.OS), Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100));
-        assertThat(find(new StartupState(false, LAST_UNFENCED, true), log(FlushMode.OS), Set.of()))
+        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), log(FlushMode.OS), Set.of()))
                 .as("the page cache survives the end of a process")
                 .isEmpty();
     }

@@ -274,7 +274,7 @@ final class ExpiryRun implements SimTenant {
     }
 
     @Override
-    public BrokerReplicationStack.Interceptors interceptors() {
+    public BrokerReplicationStack.Interceptors interceptors(BrokerId broker) {
         return new BrokerReplicationStack.Interceptors(
                 StateMachineInterceptor.none(),
                 name -> StateMachineInterceptor.none(),

@@ -123,6 +123,8 @@ public enum Mutation {
     LAST_IN_SYNC_NOT_AWAITED(Invariant.P6, 100),
     /** With {@code flush.mode=quorum}, the members are trusted after a power cut. */
     QUORUM_TAILS_IGNORED(Invariant.R5, 100),
+    /** With {@code flush.mode=quorum}, a killed broker does not notice that it had records in its write buffers. */
+    BUFFERED_TAILS_NOT_TOLD(Invariant.R5, 300),
     /** With {@code flush.mode=quorum}, the first replica that is back after a power cut leads. */
     FIRST_DOUBTFUL_REPLICA_LEADS(Invariant.R5, 100),
     /** With {@code flush.mode=quorum}, the controller trusts a smaller ISR that the leader has not confirmed. */
@@ -256,6 +258,7 @@ public enum Mutation {
     /** Only runs with {@code flush.mode=quorum} can show it. */
     boolean concernsQuorum() {
         return this == QUORUM_TAILS_IGNORED
+                || this == BUFFERED_TAILS_NOT_TOLD
                 || this == FIRST_DOUBTFUL_REPLICA_LEADS
                 || this == SMALLER_ISR_NOT_CONFIRMED;
     }

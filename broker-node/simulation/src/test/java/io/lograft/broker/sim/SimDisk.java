@@ -3,6 +3,7 @@ package io.lograft.broker.sim;
 import io.lograft.broker.host.ConfiguredLogDirectory;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.RecoveryPoint;
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
@@ -66,6 +67,9 @@ public final class SimDisk implements ConfiguredLogDirectory {
         if (mutation == Mutation.RECOVERY_SKIPPED && files.exists(IDENTITY)) {
             files.open(CLEAN, FileStore.OpenMode.REPLACE).close();
         }
+        if (mutation == Mutation.BUFFERED_TAILS_NOT_TOLD) {
+            files.delete(WriteBufferPool.MARKER);
+        }
         return mutation == Mutation.FSYNC_SKIPPED || mutation == Mutation.DIRECTORY_SYNC_SKIPPED
                 ? new CarelessStore(files, mutation)
                 : mutation.ofJournal().map(mistake -> mistake.plantIn(files)).orElseGet(() -> observer.apply(files));
@@ -122,6 +126,11 @@ public final class SimDisk implements ConfiguredLogDirectory {
         return files.exists(CLEAN);
     }
 
+    /** Returns true if a log may have records in a write buffer. */
+    public boolean isMarkedAsBuffered() {
+        return files.exists(WriteBufferPool.MARKER);
+    }
+
     boolean isMarkedFailed() {
         return text(files, FAILED).strip().equals(bootId());
     }
@@ -146,7 +155,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
         return files.isPowerless();
     }
 
-    /** The files are closed; the page cache stays. */
+    /** The files are closed, and the write buffers are lost. The page cache stays. */
     void processDied() {
         files.crash(FaultyFileStore.Loss.NONE, 0);
     }

@@ -52,11 +52,11 @@ final class SimFaults {
         /** Not drawn: part of every mix of the runs that change settings. */
         CHANGE_SETTINGS,
         /** Not drawn: part of every mix of the runs with {@code flush.mode=quorum}. */
-        POWER_CUT_WITH_A_SLOW_DISK
+        CRASHES_WITH_A_SLOW_DISK
     }
 
     private static final int TOPICS_MAX = 4;
-    private static final List<Fault> NOT_DRAWN = List.of(Fault.CHANGE_SETTINGS, Fault.POWER_CUT_WITH_A_SLOW_DISK);
+    private static final List<Fault> NOT_DRAWN = List.of(Fault.CHANGE_SETTINGS, Fault.CRASHES_WITH_A_SLOW_DISK);
     private static final List<Fault> NEED_WATCHED_REPLICAS =
             List.of(Fault.FLIPPED_BIT, Fault.DAMAGE_IS_READ, Fault.DELETE_RECORDS, Fault.TOPIC_ANEW);
 
@@ -146,7 +146,7 @@ final class SimFaults {
             mix.addAll(List.of(Fault.POWER_CUT_OF_ALL, Fault.POWER_CUT));
         }
         if (cluster.usesQuorum()) {
-            mix.addAll(Collections.nCopies(1 + mix.size() / 4, Fault.POWER_CUT_WITH_A_SLOW_DISK));
+            mix.addAll(Collections.nCopies(1 + mix.size() / 4, Fault.CRASHES_WITH_A_SLOW_DISK));
         }
         if (cluster.changesSettings()) {
             mix.addAll(List.of(Fault.CHANGE_SETTINGS, Fault.CHANGE_SETTINGS, Fault.CHANGE_SETTINGS));
@@ -190,9 +190,9 @@ final class SimFaults {
                     CLOCK_JUMP -> strikeDisk(fault, machine);
             case CUT_ONE_WAY, CUT_BOTH_WAYS, ISOLATE, CUT_FROM_CONTROLLER, HEAL_NETWORK, BREAK_STREAM ->
                 strikeNetwork(fault, machine);
-            case POWER_CUT_WITH_A_SLOW_DISK -> {
+            case CRASHES_WITH_A_SLOW_DISK -> {
                 machine.slowDiskEvenly(world.between(300, 3_000));
-                world.after(world.between(100, 1_500), () -> cutPowerInTurns(machine));
+                world.after(world.between(100, 1_500), () -> crashInTurns(machine));
             }
             case BREAK_SESSION -> {
                 if (machine.isRunning()) {
@@ -286,14 +286,19 @@ final class SimFaults {
         }
     }
 
-    /** The machines lose their power at once or in turns, and one of them may lose a disk too. */
-    private void cutPowerInTurns(SimMachine slow) {
+    /** The machines lose their power or their process at once or in turns, and one of them may lose a disk too. */
+    private void crashInTurns(SimMachine slow) {
         int spreadMs = world.chance(0.5) ? 0 : 2_500;
         int wiped = world.between(1, cluster.size() + 1);
+        boolean areKills = world.chance(cluster.mutation() == Mutation.BUFFERED_TAILS_NOT_TOLD ? 1 : 0.3);
         for (SimMachine machine : cluster.machines()) {
             world.after(world.between(0, spreadMs), () -> {
                 if (world.nowMs() < endMs && cluster.mayLosePower()) {
-                    machine.losePower();
+                    if (areKills) {
+                        machine.crash();
+                    } else {
+                        machine.losePower();
+                    }
                     cluster.restartLater(machine);
                     if (machine.id() == wiped) {
                         wipe(machine);

@@ -160,12 +160,12 @@ public final class SimMachine {
         cluster.restartLater(this);
     }
 
-    /** The process is killed; the page cache stays. */
+    /** The process is killed. Its write buffers are lost, and the page cache stays. */
     public void crash() {
         if (process != null) {
             world.trace(() -> "broker " + id + " is killed");
             end(0);
-            storage.disks().forEach(SimDisk::processDied);
+            storage.processDied();
         }
     }
 

@@ -11,6 +11,7 @@ import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.controller.SimulatedController;
 import io.lograft.broker.host.LockedLogDirectories;
+import io.lograft.broker.log.buffer.WriteBufferConfig;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheBudget;
@@ -107,7 +108,7 @@ public final class SimProcess implements SimThreads.Processor {
                         image -> HEALTH,
                         (voters, stalled) -> {},
                         cause -> fatal = cause),
-                cluster.tenant().map(SimTenant::interceptors).orElseGet(watch::interceptors));
+                cluster.tenant().map(tenant -> tenant.interceptors(brokerId())).orElseGet(watch::interceptors));
         front = cluster.tenant().isPresent() ? Optional.empty() : Optional.of(new SimFront(cluster, this));
         transactions =
                 cluster.hasTransactions() ? Optional.of(new SimTransactionHost(cluster, this)) : Optional.empty();
@@ -174,8 +175,15 @@ public final class SimProcess implements SimThreads.Processor {
                 cluster.hasJournals()
                         ? new JournalConfig(id() * WriteAheadJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
                         : new JournalConfig(0),
+                writeBuffers(),
                 new BrokerReplicationStack.Maintenance(
                         2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub(), 1_000));
+    }
+
+    /** A few batches make a log busy, and fill the pool. Now and then a process has no buffers, or too few for its logs. */
+    private WriteBufferConfig writeBuffers() {
+        int chunkBytes = 16 * world.between(1, 8);
+        return new WriteBufferConfig(world.chance(0.1) ? 0 : chunkBytes * (long) world.between(8, 200), chunkBytes);
     }
 
     // ---- its threads

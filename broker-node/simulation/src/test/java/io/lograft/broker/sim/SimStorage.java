@@ -184,6 +184,19 @@ public final class SimStorage {
 
     // ---- faults
 
+    /** The process ends. Only on a disk that says so may it take records along, and never those of {@code flush.mode=os}. */
+    void processDied() {
+        for (SimDisk disk : disks) {
+            disk.processDied();
+            if (disk.isMarkedAsBuffered()) {
+                partitionsOn(disk).stream()
+                        .filter(partition -> contents.containsKey(partition)
+                                && contents.get(partition).flushMode() != FlushMode.OS)
+                        .forEach(partition -> loseTail(partition, false));
+            }
+        }
+    }
+
     /** The machine loses power and, with it, all or some of what was not forced. */
     void losePower(Supplier<Loss> loss) {
         for (SimDisk disk : disks) {

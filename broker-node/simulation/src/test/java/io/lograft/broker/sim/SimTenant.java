@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.List;
 
@@ -33,8 +34,8 @@ public interface SimTenant {
         return usual;
     }
 
-    /** Returns the hooks with which the tenant plants a mistake. */
-    default BrokerReplicationStack.Interceptors interceptors() {
+    /** Returns the hooks with which the tenant watches this broker, or plants a mistake. */
+    default BrokerReplicationStack.Interceptors interceptors(BrokerId broker) {
         return BrokerReplicationStack.Interceptors.NONE;
     }
 }

@@ -71,6 +71,8 @@ final class BrokerConfigBuilder {
                 .withSetting(MemoryBudgetCategory.REMOTE_CACHE, remoteCache)
                 // That setting limits all that readers cache.
                 .withSetting(MemoryBudgetCategory.REMOTE_INDEXES, remoteCache.map(given -> 0L))
+                .withSetting(
+                        MemoryBudgetCategory.WRITE_BUFFERS, values.optional(StorageSettingTable.WRITE_BUFFER_BYTES))
                 .withSetting(MemoryBudgetCategory.GROUPS, values.optional(GroupSettingTable.STATE_BYTES_MAX))
                 .withSetting(
                         MemoryBudgetCategory.PRODUCERS,

@@ -1,6 +1,7 @@
 package io.lograft.broker.app.member;
 
 import io.lograft.broker.budget.HeapAccount;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.IsrProposalSender;
@@ -25,8 +26,11 @@ import io.lograft.broker.host.RepairService;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.log.buffer.WriteBufferConfig;
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
@@ -83,6 +87,7 @@ public final class BrokerReplicationStack {
             long diskReadBytes,
             HeapAccount diskReadHeap,
             JournalConfig journal,
+            WriteBufferConfig writeBuffers,
             Maintenance maintenance) {}
 
     /** The intervals and limits of background work on logs. */
@@ -126,6 +131,7 @@ public final class BrokerReplicationStack {
     private final ClusterAgreedClock clocks;
     private final EventLoop loop;
     private final Map<DirectoryId, DiskProbe> diskProbes = new HashMap<>();
+    private final List<WriteBufferPool> writeBuffers = new ArrayList<>();
     private final BrokerReadiness readiness;
     private final BrokerSession session;
     private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
@@ -183,6 +189,14 @@ public final class BrokerReplicationStack {
                 settings.maintenance().moveBytesPerSecond());
         EventLoopGroup loops = environment.threads().networkLoops("partition", settings.partitionLoops(), clocks);
         List<DirectoryReplicaHost> directories = addDirectories(environment, loops, interceptors);
+        environment
+                .metrics()
+                .register(
+                        Metric.MEMORY_USED,
+                        MemoryBudgetCategory.WRITE_BUFFERS.label(),
+                        () -> writeBuffers.stream()
+                                .mapToLong(WriteBufferPool::usedBytes)
+                                .sum());
         links = new PeerReachabilityMonitor(
                 loop,
                 new PeerChannels(
@@ -204,7 +218,11 @@ public final class BrokerReplicationStack {
         session.addListener(metadataCopies);
         session.reportLogsFrom(metadataCopies::report);
         startup = new BrokerStartup(
-                session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders, metadataCopies), readiness);
+                session,
+                loop,
+                new BrokerStartup.Parts(hosts, replicas, feed, leaders, metadataCopies),
+                readiness,
+                settings.writeBuffers().dividedAmong(writeBuffers.size()));
         relay.attach(startup);
     }
 
@@ -247,6 +265,7 @@ public final class BrokerReplicationStack {
                 new JournalFlushBatcher.Settings(
                         settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
         for (LockedLogDirectory storage : environment.storages().opened()) {
+            writeBuffers.add(storage.directory().writeBuffers());
             DiskSpaceBudget diskBudget = new DiskSpaceBudget();
             DiskThreads diskThreads = DiskThreads.start(
                     threads, environment.storages().opened().size(), settings.diskReadBytes(), settings.diskReadHeap());
@@ -267,6 +286,11 @@ public final class BrokerReplicationStack {
             hosts.add(new LogDirectoryRegistry.Host(storage, added.getLast(), diskBudget));
         }
         return added;
+    }
+
+    /** Drops the memory of the write buffers where no log has one. The next garbage collection frees it. */
+    public void dropUnusedWriteBuffers() {
+        writeBuffers.forEach(WriteBufferPool::dropUnusedMemory);
     }
 
     private ReplicateRequest.Hello hello() {

@@ -14,6 +14,7 @@ import io.lograft.broker.host.RecoveredLogs;
 import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLocation;
+import io.lograft.broker.log.buffer.WriteBufferConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
@@ -63,6 +64,8 @@ final class BrokerStartup implements MetadataImageListener {
     private final MetadataCopyKeeper metadataCopies;
     private final BrokerReadiness readiness;
     private final MissingLogWatch missingLogs;
+    /** The sizes for each log directory. */
+    private final WriteBufferConfig writeBuffers;
 
     private CompletableFuture<Void> mayJoin;
     private LogConfig logConfig;
@@ -80,7 +83,13 @@ final class BrokerStartup implements MetadataImageListener {
             FollowerToLeaderStreams leaders,
             MetadataCopyKeeper metadataCopies) {}
 
-    BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
+    BrokerStartup(
+            BrokerSession session,
+            EventLoop loop,
+            Parts parts,
+            BrokerReadiness readiness,
+            WriteBufferConfig writeBuffers) {
+        this.writeBuffers = writeBuffers;
         this.self = session.registration().id();
         this.session = session;
         this.loop = loop;
@@ -274,6 +283,10 @@ final class BrokerStartup implements MetadataImageListener {
         }
         allowFormat(image, Feature.LOG_INVENTORY, LogDirectory::allowInventoryFile);
         allowFormat(image, Feature.INVENTORY_CHANGES, LogDirectory::allowInventoryChanges);
+        allowFormat(
+                image,
+                Feature.WRITE_BUFFERS,
+                directory -> directory.writeBuffers().configure(writeBuffers));
         if (own.isPresent() && own.get().isLive() && session.controller().isPresent()) {
             if (readiness.ready()) {
                 LOG.info("broker {} is ready", self);

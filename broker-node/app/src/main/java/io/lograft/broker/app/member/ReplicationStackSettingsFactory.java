@@ -7,6 +7,7 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.host.LockedLogDirectories;
+import io.lograft.broker.log.buffer.WriteBufferConfig;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -39,6 +40,7 @@ public final class ReplicationStackSettingsFactory {
                 config.heap().plan().bytes(MemoryBudgetCategory.DISK_READS),
                 config.heap().account(MemoryBudgetCategory.DISK_READS),
                 storage.journal(),
+                WriteBufferConfig.of(config.heap().plan().bytes(MemoryBudgetCategory.WRITE_BUFFERS)),
                 new BrokerReplicationStack.Maintenance(
                         storage.recoveryThreads(),
                         CHECKPOINT_MS,

@@ -5,6 +5,7 @@ import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.LogFolderFiles;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
@@ -41,7 +42,7 @@ import java.util.stream.Collectors;
  * #writeCheckpoints} and {@link #closeCleanly}.
  *
  * <p>A process may crash again before it reports such a loss. So the evidence is kept until {@link #lossesReported}:
- * the old boot id after a machine crash, and the absence of the clean-shutdown marker. The entries of missing logs
+ * the old boot id after a machine crash, the marker of the write buffers, and the absence of the clean-shutdown marker. The entries of missing logs
  * stay until {@link #forgetMissingLogs}.
  */
 public final class LogDirectory implements AutoCloseable {
@@ -86,6 +87,7 @@ public final class LogDirectory implements AutoCloseable {
     private final MetaPropertiesFile meta;
     private final LogInventory inventory;
     private final DirectoryJournals journals;
+    private final WriteBufferPool writeBuffers;
     private final SetAsideLogs setAsideLogs;
     private final ArrivedLogs arrived;
     private final Set<TopicPartition> repaired = new TreeSet<>();
@@ -103,6 +105,7 @@ public final class LogDirectory implements AutoCloseable {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
+        this.writeBuffers = new WriteBufferPool(store);
         this.meta = new MetaPropertiesFile(store);
         String recorded = AtomicFileIo.readText(store, BOOT_ID);
         // Versions before 0.5.0 have recorded the boot alone.
@@ -177,6 +180,11 @@ public final class LogDirectory implements AutoCloseable {
         return lastStop;
     }
 
+    /** Returns the pool of the logs' write buffers. Configure it only once the cluster cannot go back to version 0.7.0. */
+    public WriteBufferPool writeBuffers() {
+        return writeBuffers;
+    }
+
     /** Removes the mark of the clean stop, durably. Before this nothing may be written. */
     public void beginWriting() throws IOException {
         isLossKnown = identity().isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
@@ -198,6 +206,7 @@ public final class LogDirectory implements AutoCloseable {
      * relies on them.
      */
     public void lossesReported() throws IOException {
+        writeBuffers.lossesReported();
         if (!repaired.isEmpty() && store.delete(REPAIRED)) {
             store.syncDirectory("");
         }
@@ -271,6 +280,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Opens a log that this process has closed without a flush, as after a crash. */
     public PartitionLog openAbandoned(TopicPartition name, LogConfig config, long nowMs) throws IOException {
+        writeBuffers.requireNoLoss();
         return openLog(LogFolder.inUse(name), false, config, nowMs);
     }
 
@@ -290,11 +300,21 @@ public final class LogDirectory implements AutoCloseable {
         if (files.readTopic().isEmpty()) {
             throw new CorruptLogException(folder.name(), 0, 0, "partition.metadata does not identify its topic");
         }
-        return recovery(log, wasClosedCleanly).open(folder.partition(), config, nowMs);
+        PartitionLog opened = recovery(log, wasClosedCleanly).open(folder.partition(), config, nowMs);
+        try {
+            if (writeBuffers.wasInUseAtStart()) {
+                opened.freeFormerReservations();
+            }
+            return opened;
+        } catch (IOException failed) {
+            opened.abandon();
+            throw failed;
+        }
     }
 
     /** Opens a reclaimed log as after a crash, because it was set aside without a flush. */
     public PartitionLog openReclaimed(InventoryEntry log, LogConfig config, long nowMs) throws IOException {
+        writeBuffers.requireNoLoss();
         return recovery(log, false).open(log.folder().partition(), config, nowMs);
     }
 

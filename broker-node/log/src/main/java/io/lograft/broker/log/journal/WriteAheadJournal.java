@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The write-ahead journal of a log directory, which makes small appends to many logs durable with one fsync. The
- * batches stay in their segments' page cache, and a copy goes into a journal block. The segments are fsynced later,
+ * batches stay in their segments' write buffer or page cache, and a copy goes into a journal block. The segments are fsynced later,
  * before that block is overwritten.
  *
  * <p>The journal never makes a log wait for space: it declines the write, and the log fsyncs its segment instead. After

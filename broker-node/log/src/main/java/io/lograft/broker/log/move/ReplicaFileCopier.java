@@ -68,7 +68,8 @@ public final class ReplicaFileCopier {
         for (Map.Entry<Long, Long> segment : segments.entrySet()) {
             String file = String.format(Locale.ROOT, "%020d.log", segment.getKey());
             try {
-                bytes += copyGrowth(file, segment.getValue());
+                // The newest appends may still be in a write buffer.
+                bytes += copyGrowth(file, Math.min(segment.getValue(), from.sizeBytes(source + "/" + file)));
             } catch (IOException failed) {
                 if (from.exists(source + "/" + file)) {
                     throw failed;

@@ -33,6 +33,7 @@ final class PartitionFlushScheduler {
     private final PartitionLog log;
     private final ReplicaDependencies dependencies;
     private final BackgroundLogTaskLock rounds = new BackgroundLogTaskLock();
+    private final PartitionWriteBackScheduler writeBacks;
     private boolean isWanted;
     /** Null until a round fails; a later fsync would prove nothing. */
     private IOException failure;
@@ -46,6 +47,7 @@ final class PartitionFlushScheduler {
         this.partition = partition;
         this.log = partition.log();
         this.dependencies = partition.dependencies();
+        this.writeBacks = new PartitionWriteBackScheduler(partition, this::fail);
         // The partitions of a topic take turns.
         this.ticks = partition.id().partition() % LAZY_TICKS;
     }
@@ -79,8 +81,15 @@ final class PartitionFlushScheduler {
         isWanted = true;
     }
 
-    /** Begins a round unless one runs. */
+    /** Begins a round unless one runs, and any write-back that is due. */
     void startIfNeeded() {
+        startRoundIfNeeded();
+        if (failure == null) {
+            writeBacks.startIfNeeded();
+        }
+    }
+
+    private void startRoundIfNeeded() {
         if (!isWanted || failure != null || !rounds.mayBegin() || isWaitingForRoom || !log.needsFlush()) {
             return;
         }
@@ -169,6 +178,6 @@ final class PartitionFlushScheduler {
 
     /** Starts no more rounds, and runs the task once none is running. */
     void stop(Runnable whenIdle) {
-        rounds.stop(whenIdle);
+        rounds.stop(() -> writeBacks.stop(whenIdle));
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.replica.SlowCommitTally;
 import io.lograft.broker.replica.transport.FlushableMessageStream;
@@ -27,6 +28,7 @@ public final class PartitionLoopContext {
     private final RetentionSchedule retention;
     private final Consumer<PartitionId> recorder;
     private final JournalFlushBatcher journal;
+    private final WriteBufferPool writeBuffers;
     private final List<JournalFlushBatcher.Round> journalRounds = new ArrayList<>();
     private final Set<FlushableMessageStream> touchedStreams = new LinkedHashSet<>();
     private final List<ReplicaRuntime> waitingLeaders = new ArrayList<>();
@@ -35,8 +37,13 @@ public final class PartitionLoopContext {
 
     /** {@code recorder} has the log start of a partition written to the disk soon, and may be called by any thread. */
     public PartitionLoopContext(
-            EventLoop loop, RetentionSchedule retention, Consumer<PartitionId> recorder, JournalFlushBatcher journal) {
+            EventLoop loop,
+            RetentionSchedule retention,
+            Consumer<PartitionId> recorder,
+            JournalFlushBatcher journal,
+            WriteBufferPool writeBuffers) {
         this.journal = journal;
+        this.writeBuffers = writeBuffers;
         this.loop = loop;
         this.retention = retention;
         this.recorder = recorder;
@@ -81,6 +88,10 @@ public final class PartitionLoopContext {
     /** The journal of the partitions' directory, if they may use it. */
     Optional<WriteAheadJournal> journal() {
         return journal.usable();
+    }
+
+    WriteBufferPool writeBuffers() {
+        return writeBuffers;
     }
 
     /** The round goes to the journal at the end of the batch. */

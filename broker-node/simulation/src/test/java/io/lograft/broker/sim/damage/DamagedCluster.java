@@ -1,6 +1,7 @@
 package io.lograft.broker.sim.damage;
 
 import io.grpc.BindableService;
+import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -222,6 +223,11 @@ final class DamagedCluster implements SimTenant {
                 .flatMap(process -> process.member().registry().all().stream())
                 .filter(replica -> replica.id().equals(partition) && !replica.hasFailed())
                 .findFirst();
+    }
+
+    @Override
+    public BrokerReplicationStack.Interceptors interceptors(BrokerId broker) {
+        return AppendObserver.of(disk(broker));
     }
 
     ObservedDisk disk(BrokerId broker) {

@@ -149,12 +149,17 @@ final class ObservedDisk {
                 journalWrites.remove();
             }
         } else if (path.endsWith(".log")) {
-            ByteBuffer all = ByteBuffer.allocate(size);
-            Arrays.stream(sources).forEach(source -> all.put(source.duplicate()));
-            StoredBatch.findAll(all.array())
-                    .forEach(batch ->
-                            appended.put(new Place(path.substring(0, path.indexOf('/')), batch.baseOffset()), batch));
+            appended(path.substring(0, path.indexOf('/')), Arrays.asList(sources));
         }
+    }
+
+    /** Notes the whole batches among these bytes. */
+    void appended(String partition, List<ByteBuffer> sources) {
+        ByteBuffer all = ByteBuffer.allocate(
+                sources.stream().mapToInt(ByteBuffer::remaining).sum());
+        sources.forEach(source -> all.put(source.duplicate()));
+        StoredBatch.findAll(all.array())
+                .forEach(batch -> appended.put(new Place(partition, batch.baseOffset()), batch));
     }
 
     private final class Observer extends ForwardingStore {

@@ -42,6 +42,10 @@ final class ReplicaAudit {
                     .filter(path -> path.startsWith(DamagedCluster.EVENTS_NAME))
                     .forEach(path -> intact.or(disk.intactOffsets(path)));
         }
+        for (BrokerId broker : cluster.image(DamagedCluster.EVENTS).replicaIds()) {
+            cluster.replica(broker, DamagedCluster.EVENTS)
+                    .ifPresent(replica -> intact.or(intactOffsets(broker, replica)));
+        }
         if (intact.nextClearBit(0) < committed.end()) {
             throw Invariant.LAST_COPY_KEPT.broken("no disk has offset " + intact.nextClearBit(0) + " any more");
         }
@@ -64,7 +68,7 @@ final class ReplicaAudit {
         if (replica == null || !image.hasLeader() || !image.isr().contains(broker)) {
             return Optional.of("is not in sync; the leader is " + image.leader());
         }
-        BitSet intact = cluster.disk(broker).intactOffsets(replica.name());
+        BitSet intact = intactOffsets(broker, replica);
         intact.or(excused);
         int lacking = intact.nextClearBit((int) replica.log().logStartOffset());
         if (lacking < replica.log().logEndOffset()) {
@@ -76,6 +80,24 @@ final class ReplicaAudit {
         return isRepaired || !excused.isEmpty()
                 ? Optional.empty()
                 : Optional.of("is intact, but has " + replica.log().damage().known());
+    }
+
+    /** Returns the offsets that are intact in a running replica's files, or after those in its write buffer. */
+    private BitSet intactOffsets(BrokerId broker, ReplicaRuntime replica) {
+        ObservedDisk disk = cluster.disk(broker);
+        BitSet intact = disk.intactOffsets(replica.name());
+        long offset = Math.max(intact.length(), replica.log().logStartOffset());
+        try {
+            while (disk.disk().isMarkedAsBuffered()
+                    && replica.log().read(offset, 1, Long.MAX_VALUE) instanceof LogReadResult.Batches read
+                    && read.sizeBytes() > 0) {
+                intact.set((int) offset, (int) read.nextOffset());
+                offset = read.nextOffset();
+            }
+            return intact;
+        } catch (IOException damagedFromThere) {
+            return intact;
+        }
     }
 
     /** Describes a replica that cannot serve all committed records yet. Checks what the replicas do serve. The writers must be idle. */

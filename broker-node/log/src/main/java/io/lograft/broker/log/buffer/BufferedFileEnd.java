@@ -1,0 +1,199 @@
+package io.lograft.broker.log.buffer;
+
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.io.FileReservation;
+import io.lograft.broker.log.io.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The end of a file while that is buffered: a {@link WriteBuffer}, and the disk space that is reserved for it. The buffer
+ * takes only appends within that space, so a full disk shows before they can be acknowledged.
+ *
+ * <p>This object's monitor guards the memory, and is never held during a call to the disk. So appends and reads do not wait
+ * for a write. The methods that throw an {@link IOException} use the disk, and need the {@link BufferedLogFile}'s lock
+ * for writing.
+ */
+final class BufferedFileEnd {
+    private final LogFile file;
+    private final FileReservation reservation;
+    private final WriteBufferPool pool;
+    private final WriteBuffer buffer;
+    private long reservedEnd;
+    private boolean isFinished;
+    /** That of the last append, which applies to all that are buffered. */
+    private BufferedLogFile.Route route = BufferedLogFile.Route.CACHED;
+
+    private BufferedFileEnd(LogFile file, FileReservation reservation, WriteBufferPool pool, WriteBuffer buffer) {
+        this.file = file;
+        this.reservation = reservation;
+        this.pool = pool;
+        this.buffer = buffer;
+    }
+
+    /** Returns empty if the disk cannot reserve the space up to this size, or the pool has no buffer left. */
+    static Optional<BufferedFileEnd> open(LogFile file, WriteBufferPool pool, long sizeBytes) throws IOException {
+        FileReservation reservation = file.openReservation().orElse(null);
+        if (reservation == null) {
+            return Optional.empty();
+        }
+        Optional<WriteBuffer> buffer = Optional.empty();
+        try {
+            buffer = reservation.extendTo(sizeBytes) ? pool.take() : Optional.empty();
+        } finally {
+            if (buffer.isEmpty()) {
+                reservation.close();
+            }
+        }
+        return buffer.map(taken -> new BufferedFileEnd(file, reservation, pool, taken));
+    }
+
+    WriteBufferPool pool() {
+        return pool;
+    }
+
+    /** Reserves more space, and returns false if the disk has none. */
+    boolean extendTo(long sizeBytes) throws IOException {
+        return reservation.extendTo(sizeBytes);
+    }
+
+    /** Lets the buffer take appends within the space that is reserved. */
+    synchronized void takeAppendsUpTo(long sizeBytes) {
+        reservedEnd = isFinished ? 0 : sizeBytes;
+    }
+
+    /** Takes an append, unless the memory or the reserved space is used up. */
+    synchronized boolean add(long position, ByteBuffer source, BufferedLogFile.Route wanted) {
+        route = wanted;
+        return position + source.remaining() <= reservedEnd && buffer.add(position, source);
+    }
+
+    /** Returns the file's size including the buffer, or -1 if the file has all bytes. */
+    synchronized long sizeBytes() {
+        return buffer.isEmpty() ? -1 : buffer.end();
+    }
+
+    /** How many bytes of a read have to come from the file, and how many after those were copied from the buffer. */
+    record Read(int fileBytes, int copiedBytes) {}
+
+    /** Copies the buffered part of a read to its place in the target, and leaves the target's position as it is. */
+    synchronized Read read(ByteBuffer target, long position) {
+        long to = position + target.remaining();
+        if (buffer.isEmpty() || to <= buffer.start()) {
+            return new Read(target.remaining(), 0);
+        }
+        long from = Math.max(position, buffer.start());
+        int fileBytes = (int) (from - position);
+        int copiedBytes = (int) Math.max(0, Math.min(to, buffer.end()) - from);
+        buffer.copy(from, from + copiedBytes, target, target.position() + fileBytes);
+        return new Read(fileBytes, copiedBytes);
+    }
+
+    synchronized boolean bypassesPageCache() {
+        return route == BufferedLogFile.Route.DIRECT;
+    }
+
+    /** Writes all that is buffered now. After a failure the bytes stay buffered, and can be written again. */
+    void writeAll() throws IOException {
+        long end = end();
+        if (bypassesPageCache()) {
+            writePages(end);
+        }
+        writeThroughCache(end);
+    }
+
+    /** Writes the whole pages that are buffered now past the page cache. Returns false if the file system refuses that. */
+    boolean writePages() throws IOException {
+        return writePages(end());
+    }
+
+    private boolean writePages(long end) throws IOException {
+        long from;
+        long to;
+        synchronized (this) {
+            // A page that was written in part is written again, if the buffer has all of it.
+            from = Math.max(buffer.pageOf(buffer.written()), buffer.pageFrom(buffer.start()));
+            to = buffer.pageOf(end);
+        }
+        if (from >= to) {
+            return true;
+        }
+        writeThroughCache(from);
+        boolean isWritten = reservation.writeDirectly(from, slices(from, to));
+        if (isWritten) {
+            writtenUpTo(to);
+        } else {
+            // The failed write may have spoilt the part of its first page that the file had already.
+            writeThroughCache(from, to);
+        }
+        return isWritten;
+    }
+
+    private void writeThroughCache(long end) throws IOException {
+        writeThroughCache(written(), end);
+    }
+
+    private void writeThroughCache(long from, long to) throws IOException {
+        if (from >= to) {
+            return;
+        }
+        try {
+            file.write(from, slices(from, to).toArray(ByteBuffer[]::new));
+        } catch (DiskFullException full) {
+            // A file system that copies on write may not keep a reservation.
+            takeAppendsUpTo(0);
+            throw full;
+        }
+        writtenUpTo(to);
+    }
+
+    /** Writes all, and empties the buffer. No append may come meanwhile. */
+    void drain() throws IOException {
+        writeThroughCache(end());
+        clear();
+    }
+
+    /** Takes no more appends, and writes all. After a failure it can be called again. */
+    void finish() throws IOException {
+        synchronized (this) {
+            isFinished = true;
+            reservedEnd = 0;
+        }
+        drain();
+    }
+
+    /** Returns the buffer and the disk space, after {@link #finish}. */
+    void release() throws IOException {
+        pool.returned();
+        reservation.close();
+    }
+
+    /** Drops the appends that {@link #finish} could not write. */
+    void giveUp(IOException cause) throws IOException {
+        pool.lost(cause);
+        clear();
+        reservation.close();
+    }
+
+    private synchronized long end() {
+        return buffer.end();
+    }
+
+    private synchronized long written() {
+        return buffer.written();
+    }
+
+    private synchronized List<ByteBuffer> slices(long from, long to) {
+        return buffer.slices(from, to);
+    }
+
+    private synchronized void writtenUpTo(long position) {
+        buffer.writtenUpTo(position);
+    }
+
+    private synchronized void clear() {
+        buffer.clear();
+    }
+}

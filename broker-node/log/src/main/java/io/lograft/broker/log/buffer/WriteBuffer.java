@@ -1,0 +1,136 @@
+package io.lograft.broker.log.buffer;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The last bytes of one file, in chunks of a {@link ChunkPool}. A chunk has a range that begins at a multiple of its size, so
+ * the file's pages are aligned in memory too. Not thread-safe.
+ *
+ * <pre>
+ *   0               start            written               end
+ *   | only in the file | in both       | only in the buffer |
+ * </pre>
+ *
+ * <p>An empty buffer has no chunks and no position. The file then has all bytes.
+ */
+final class WriteBuffer {
+    private final ChunkPool pool;
+    private final WriteBufferConfig config;
+    private final List<ByteBuffer> chunks = new ArrayList<>();
+    private long start;
+    private long written;
+    private long end;
+
+    WriteBuffer(ChunkPool pool) {
+        this.pool = pool;
+        this.config = pool.config();
+    }
+
+    boolean isEmpty() {
+        return chunks.isEmpty();
+    }
+
+    long start() {
+        return start;
+    }
+
+    long written() {
+        return written;
+    }
+
+    long end() {
+        return end;
+    }
+
+    /** Rounds a position down to the start of its page. */
+    long pageOf(long position) {
+        return position - position % config.pageBytes();
+    }
+
+    /** Rounds a position up to the start of a page. */
+    long pageFrom(long position) {
+        return pageOf(position + config.pageBytes() - 1);
+    }
+
+    /** Copies bytes that continue the file. Returns false and changes nothing if the pool has too little memory. */
+    boolean add(long position, ByteBuffer source) {
+        if (isEmpty()) {
+            start = position;
+            written = position;
+            end = position;
+        }
+        long newEnd = position + source.remaining();
+        int missing = Math.toIntExact(chunkIndex(newEnd - 1) + 1 - chunks.size());
+        if (position != end || (missing > 0 && !pool.take(missing, chunks))) {
+            return false;
+        }
+        for (int from = source.position(); end < newEnd; ) {
+            int count = countInChunk(end, newEnd);
+            chunkAt(end).put(withinChunk(end), source, from, count);
+            from += count;
+            end += count;
+        }
+        return true;
+    }
+
+    /** Copies a range of the buffer into the target, from this index on. */
+    void copy(long from, long to, ByteBuffer target, int index) {
+        for (long at = from; at < to; ) {
+            int count = countInChunk(at, to);
+            target.put(index + (int) (at - from), chunkAt(at), withinChunk(at), count);
+            at += count;
+        }
+    }
+
+    /** Returns a range without a copy. It is valid until {@link #writtenUpTo} or {@link #clear}. */
+    List<ByteBuffer> slices(long from, long to) {
+        List<ByteBuffer> slices = new ArrayList<>();
+        for (long at = from; at < to; ) {
+            int count = countInChunk(at, to);
+            slices.add(chunkAt(at).slice(withinChunk(at), count));
+            at += count;
+        }
+        return slices;
+    }
+
+    /** Records that the file has the bytes below this position, and returns the chunks that are no longer needed. */
+    void writtenUpTo(long position) {
+        written = position;
+        long keptFrom = position - config.keptBytes();
+        if (keptFrom > start && chunkIndex(keptFrom) > 0) {
+            giveBack((int) chunkIndex(keptFrom));
+            start = keptFrom - withinChunk(keptFrom);
+        }
+    }
+
+    /** Returns all chunks to the pool. */
+    void clear() {
+        giveBack(chunks.size());
+        start = end;
+        written = end;
+    }
+
+    private void giveBack(int count) {
+        List<ByteBuffer> first = chunks.subList(0, count);
+        pool.giveBack(first);
+        first.clear();
+    }
+
+    private long chunkIndex(long position) {
+        return position / config.chunkBytes() - start / config.chunkBytes();
+    }
+
+    private ByteBuffer chunkAt(long position) {
+        return chunks.get((int) chunkIndex(position));
+    }
+
+    private int withinChunk(long position) {
+        return (int) (position % config.chunkBytes());
+    }
+
+    private int countInChunk(long from, long to) {
+        return (int) Math.min(config.chunkBytes() - withinChunk(from), to - from);
+    }
+}
