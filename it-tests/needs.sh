@@ -38,6 +38,7 @@ missing_packages() {
   type -P chromium > /dev/null || echo chromium
   compgen -G '/usr/lib/*/faketime/libfaketime.so.1' > /dev/null || echo libfaketime
   ! wants soak || type -P debootstrap > /dev/null || echo debootstrap
+  ! wants_all_of faults || type -P mkfs.xfs > /dev/null || echo xfsprogs
   type -P kcat > /dev/null || echo kcat
   type -P openssl > /dev/null || echo openssl
   type -P curl > /dev/null || echo curl

@@ -1,5 +1,5 @@
 // cut-power MOUNT_POINT IMAGE
-// Shuts an ext4 file system down without writing its data or its journal, as a power cut does. That hits a whole file system,
+// Shuts an ext4 or XFS file system down without writing its data or its journal, as a power cut does. That hits a whole file system,
 // so it refuses any but the one in this image.
 #include <err.h>
 #include <fcntl.h>
