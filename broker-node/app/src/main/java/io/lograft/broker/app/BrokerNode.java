@@ -172,6 +172,7 @@ public final class BrokerNode implements AutoCloseable {
                 new IdleMemoryReleaser(
                                 node.metrics::trafficBytes,
                                 node.partitions.reader().buffers(),
+                                node.member.writeBuffers(),
                                 node.config.metadata().timings().electionMinMs(),
                                 node.config.liveness().sessionTimeout().toMillis())
                         .start(node.systemThreads.loop("idle-memory", Clock.SYSTEM));

@@ -288,9 +288,9 @@ public final class BrokerReplicationStack {
         return added;
     }
 
-    /** Drops the memory of the write buffers where no log has one. The next garbage collection frees it. */
-    public void dropUnusedWriteBuffers() {
-        writeBuffers.forEach(WriteBufferPool::dropUnusedMemory);
+    /** Returns the pools of all log directories. */
+    public List<WriteBufferPool> writeBuffers() {
+        return List.copyOf(writeBuffers);
     }
 
     private ReplicateRequest.Hello hello() {

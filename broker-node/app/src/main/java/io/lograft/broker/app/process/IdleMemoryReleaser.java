@@ -3,8 +3,10 @@ package io.lograft.broker.app.process;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.service.read.FetchBufferPool;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -25,15 +27,21 @@ public final class IdleMemoryReleaser {
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final LongSupplier trafficBytes;
     private final FetchBufferPool readCache;
+    private final List<WriteBufferPool> writeBuffers;
     private final long pauseMsMax;
     private final FullCollectionForecast forecast;
     private final IdleMemoryPolicy policy;
 
     /** Creates a releaser for a broker that has appended or sent {@code trafficBytes} of records since its start. */
     public IdleMemoryReleaser(
-            LongSupplier trafficBytes, FetchBufferPool readCache, long electionMinMs, long sessionMs) {
+            LongSupplier trafficBytes,
+            FetchBufferPool readCache,
+            List<WriteBufferPool> writeBuffers,
+            long electionMinMs,
+            long sessionMs) {
         this.trafficBytes = trafficBytes;
         this.readCache = readCache;
+        this.writeBuffers = writeBuffers;
         pauseMsMax = IdleMemoryPolicy.pauseMsMax(electionMinMs, sessionMs);
         forecast = new FullCollectionForecast(JvmHeapReader.collectorCores(), heap.read(), trafficBytes.getAsLong());
         policy = new IdleMemoryPolicy(pauseMsMax, nowMs(), usage());
@@ -65,8 +73,9 @@ public final class IdleMemoryReleaser {
     }
 
     private void release(IdleMemoryPolicy.Usage before) {
-        // The collection frees the blocks that the cache has dropped.
+        // The collection frees the memory that the cache and the pools have dropped.
         readCache.dropUnusedBlocks();
+        writeBuffers.forEach(WriteBufferPool::dropUnusedMemory);
         long startMs = nowMs();
         collectAndShrink();
         long tookMs = nowMs() - startMs;
