@@ -52,10 +52,10 @@ public final class IdleMemoryReleaser {
         return !Boolean.getBoolean("lograft.keep.idle.memory") && JvmHeapReader.canShrinkOnRequest();
     }
 
-    /** Also starts the collections of a busy broker, which have the same switch and the same limit on their pause. */
+    /** Also starts the collections of a busy broker, which have the same switch. */
     public void start(EventLoop loop) {
         loop.scheduleEvery(TICK_MS, this::tick);
-        OldGenerationCollector.ofThisJvm(pauseMsMax).ifPresent(collector -> collector.start(loop));
+        OldGenerationCollector.ofThisJvm().ifPresent(collector -> collector.start(loop));
     }
 
     private void tick() {

@@ -26,19 +26,18 @@ final class OldGenerationCollector {
             .findFirst()
             .orElseThrow();
     private final FullCollection atStart = new FullCollection(0, 0, oldBytes());
-    private final OldGenerationPolicy policy;
+    private final OldGenerationPolicy policy = new OldGenerationPolicy();
 
-    private OldGenerationCollector(GarbageCollectorMXBean collector, long pauseMsMax) {
+    private OldGenerationCollector(GarbageCollectorMXBean collector) {
         this.collector = collector;
-        policy = new OldGenerationPolicy(pauseMsMax);
     }
 
     /** Returns nothing if the JVM has another collector. Those collect before the heap is at its maximum. */
-    static Optional<OldGenerationCollector> ofThisJvm(long pauseMsMax) {
+    static Optional<OldGenerationCollector> ofThisJvm() {
         return ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
                 .filter(collector -> collector.getName().equals("MarkSweepCompact"))
                 .findFirst()
-                .map(collector -> new OldGenerationCollector(collector, pauseMsMax));
+                .map(OldGenerationCollector::new);
     }
 
     void start(EventLoop loop) {
@@ -50,6 +49,7 @@ final class OldGenerationCollector {
         if (policy.isCollectionDue(ManagementFactory.getRuntimeMXBean().getUptime(), oldBytes, latest())) {
             System.gc();
             FullCollection done = latest();
+            policy.collected(done);
             LOG.info(
                     "this broker has collected its garbage in {} ms; its old generation held {} MiB, and now holds {} MiB",
                     done.pauseMs(),

@@ -12,7 +12,13 @@ final class OldGenerationPolicy {
     /** A smaller gain is not worth a collection. A broker with light traffic takes long to grow by so much. */
     static final long GROWTH_BYTES_MIN = 96L << 20;
 
-    /** The collections stop the broker for at most one part in so many of its time, which its p99 does not show. */
+    /**
+     * A longer pause must free more, so one that could cost an election is hardly more frequent than the JVM's own. One
+     * slow collection on a busy machine must not end all further ones.
+     */
+    static final long GROWTH_BYTES_PER_PAUSE_MS = 1L << 20;
+
+    /** These collections stop the broker for at most one part in so many of its time, which its p99 does not show. */
     static final long INTERVAL_PER_PAUSE_MIN = 200;
 
     /**
@@ -22,16 +28,18 @@ final class OldGenerationPolicy {
      */
     record FullCollection(long endMs, long pauseMs, long keptBytes) {}
 
-    private final long pauseMsMax;
+    private long notBeforeMs;
 
-    OldGenerationPolicy(long pauseMsMax) {
-        this.pauseMsMax = pauseMsMax;
+    boolean isCollectionDue(long nowMs, long oldBytes, FullCollection latest) {
+        long wantedBytes = Math.max(GROWTH_BYTES_MIN, latest.pauseMs() * GROWTH_BYTES_PER_PAUSE_MS);
+        return nowMs >= notBeforeMs && oldBytes - latest.keptBytes() >= Math.max(latest.keptBytes(), wantedBytes);
     }
 
-    /** After a pause that could have cost an election, only the JVM collects, because it does so less often. */
-    boolean isCollectionDue(long nowMs, long oldBytes, FullCollection latest) {
-        return oldBytes - latest.keptBytes() >= Math.max(latest.keptBytes(), GROWTH_BYTES_MIN)
-                && latest.pauseMs() <= pauseMsMax
-                && nowMs - latest.endMs() >= latest.pauseMs() * INTERVAL_PER_PAUSE_MIN;
+    /**
+     * Takes a collection that was due. An idle broker's collection delays none, because it shrinks the young generation,
+     * and the next burst of traffic would fill the heap meanwhile.
+     */
+    void collected(FullCollection done) {
+        notBeforeMs = done.endMs() + done.pauseMs() * INTERVAL_PER_PAUSE_MIN;
     }
 }

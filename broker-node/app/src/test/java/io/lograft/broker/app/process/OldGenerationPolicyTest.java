@@ -9,7 +9,7 @@ final class OldGenerationPolicyTest {
     private static final long MIB = 1 << 20;
     private static final long HOUR_MS = 3_600_000;
 
-    private final OldGenerationPolicy policy = new OldGenerationPolicy(200);
+    private final OldGenerationPolicy policy = new OldGenerationPolicy();
 
     @Test
     void theFirstCollectionComesEarly() {
@@ -28,11 +28,18 @@ final class OldGenerationPolicyTest {
     }
 
     @Test
-    void aPauseThatCouldCostAnElectionIsNotRepeated() {
-        assertThat(policy.isCollectionDue(HOUR_MS, 600 * MIB, new FullCollection(0, 200, 40 * MIB)))
-                .isTrue();
-        assertThat(policy.isCollectionDue(HOUR_MS, 600 * MIB, new FullCollection(0, 201, 40 * MIB)))
-                .isFalse();
+    void aLongPauseIsRepeatedOnlyForMoreGarbage() {
+        FullCollection slow = new FullCollection(0, 300, 40 * MIB);
+
+        assertThat(policy.isCollectionDue(HOUR_MS, 339 * MIB, slow)).isFalse();
+        assertThat(policy.isCollectionDue(HOUR_MS, 340 * MIB, slow)).isTrue();
+    }
+
+    @Test
+    void aBurstSoonAfterAnIdleCollectionDoesNotFillTheHeap() {
+        FullCollection idle = new FullCollection(HOUR_MS, 90, 40 * MIB);
+
+        assertThat(policy.isCollectionDue(HOUR_MS + 2_000, 140 * MIB, idle)).isTrue();
     }
 
     @Test
@@ -42,6 +49,7 @@ final class OldGenerationPolicyTest {
         for (long nowMs = 0; nowMs < HOUR_MS; nowMs += 1_000) {
             if (policy.isCollectionDue(nowMs, 600 * MIB, latest)) {
                 latest = new FullCollection(nowMs, 100, 40 * MIB);
+                policy.collected(latest);
                 stoppedMs += latest.pauseMs();
             }
         }
