@@ -353,9 +353,11 @@ final class RemoteChunkCache {
 
     private void start(List<ChunkRequest> admitted) {
         for (ChunkRequest request : admitted) {
-            request.origin
-                    .locate(request.position.offset())
-                    .thenCompose(location -> download(request, location))
+            // Another reader may replace the request's origin meanwhile, and a location fits only the origin that gave
+            // it.
+            Origin origin = request.origin;
+            origin.locate(request.position.offset())
+                    .thenCompose(location -> download(request, origin, location))
                     .whenComplete((chunk, failure) -> ended(request, chunk, failure));
         }
     }
@@ -422,7 +424,7 @@ final class RemoteChunkCache {
     }
 
     /** Downloads the chunk. Yields empty if it exceeds the reserved space; the request then waits for more. */
-    private CompletableFuture<Optional<Loaded>> download(ChunkRequest request, Location location) {
+    private CompletableFuture<Optional<Loaded>> download(ChunkRequest request, Origin origin, Location location) {
         RemoteObjectIndex.Chunk chunk = location.chunk();
         synchronized (this) {
             int neededBytes = roomFor(chunk.sizeBytes());
@@ -439,8 +441,7 @@ final class RemoteChunkCache {
                 .map(RemoteObjectIndex.Chunk::nextOffset)
                 .toList();
         List<AbortedTransaction> aborted = location.index().abortedIn(chunk.baseOffset(), chunk.nextOffset());
-        return request.origin
-                .download(location)
+        return origin.download(location)
                 .thenApply(batches -> Optional.of(new Loaded(
                         request.position.at(chunk.baseOffset()), chunk.nextOffset(), batches, aborted, ahead)));
     }

@@ -107,6 +107,34 @@ final class RemoteChunkCacheTest {
     }
 
     @Test
+    void aSecondReaderDoesNotChangeWhatARunningRequestDownloads() {
+        CompletableFuture<Void> manifest = new CompletableFuture<>();
+        cache.request(spot(0, 0), new RangeOrigin(2, manifest));
+        cache.request(spot(0, 0), new RangeOrigin(1, manifest));
+
+        manifest.complete(null);
+
+        RemoteChunkCache.Loaded range = cache.find(spot(0, 0)).orElseThrow();
+        assertThat(range.nextOffset()).isEqualTo(2);
+        assertThat(range.batches().limit()).isEqualTo(2);
+    }
+
+    /** Knows by itself which offsets it downloads, as the origin of a part of a chunk does. Each offset is one byte. */
+    private record RangeOrigin(int count, CompletableFuture<Void> manifest) implements RemoteChunkCache.Origin {
+        @Override
+        public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
+            RemoteObjectIndex.Chunk range = new RemoteObjectIndex.Chunk(offset, offset + count, 0, count, 0, 0);
+            return manifest.thenApply(
+                    known -> new RemoteChunkCache.Location(null, new RemoteObjectIndex(List.of(range), List.of()), 0));
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
+            return CompletableFuture.completedFuture(ByteBuffer.allocate(count));
+        }
+    }
+
+    @Test
     void retriesAfterAFailureSendOneRequestASecond() {
         cache.request(spot(0, 0), origin);
         running.remove().completeExceptionally(ObjectStoreException.missing("a.log"));
