@@ -258,6 +258,7 @@ public final class RemoteLogReader implements FetchBatchSource {
     public void leave(ReplicaRuntime partition, long offset) {
         if (offset < partition.log().logStartOffset()) {
             chunks.leave(positionOf(partition, offset));
+            ranges.leave(positionOf(partition, offset));
         }
     }
 

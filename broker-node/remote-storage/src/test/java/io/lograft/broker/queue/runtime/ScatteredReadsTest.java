@@ -10,11 +10,14 @@ import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.model.Isolation;
 import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
+import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +52,7 @@ final class ScatteredReadsTest {
     private record Cost(long bytes, long requests) {}
 
     private void upload(int batchRecords) {
-        for (long offset = 0; broker.log().logStartOffset() < COUNT; ) {
+        for (long offset = broker.log().logEndOffset(); broker.log().logStartOffset() < COUNT; ) {
             BatchBuilder builder = new BatchBuilder(1 << 20);
             for (int i = 0; i < batchRecords; i++, offset++) {
                 builder.append(timestampMs(offset), null, value(offset));
@@ -201,6 +204,50 @@ final class ScatteredReadsTest {
             assertThat(batch.baseOffset()).isEqualTo(offset / 30 * 30);
             assertThat(batch.recordCount()).isEqualTo(30);
         }
+    }
+
+    @Test
+    void aPartOfAnAbortedBatchHasNoRecordsForAQueueOfCommittedOnes() {
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        TieredBroker.range(0, 29).forEach(offset -> builder.append(timestampMs(offset), null, value(offset)));
+        append(ByteBuffer.wrap(builder.build(BatchOptions.idempotent(Compression.NONE, 9, (short) 0, 0)
+                .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE))));
+        append(new TransactionMarker(9, (short) 0, TransactionMarker.Outcome.ABORT, 1).toBatch(TieredBroker.BEGIN_MS));
+        upload(30);
+        deliver(inOrder.subList(30, COUNT));
+        log.isolate(Isolation.COMMITTED);
+
+        QueueRecordBatchView part = read(10).orElseThrow();
+
+        assertThat(part.header().baseOffset()).isEqualTo(10);
+        assertThat(part.count()).isZero();
+        deliver(List.of(40L));
+    }
+
+    /** Skips the leader's question to the transaction's coordinator. */
+    private void append(ByteBuffer batch) {
+        broker.await(broker.replica()
+                .storage()
+                .withLog((local, highWatermark) -> local.appendAsLeader(batch, 0, broker.wallMs())));
+    }
+
+    @Test
+    void aStreamThatEndsBeforeItReadsItsRangeDelaysNoOtherReader() {
+        upload(1);
+        deliver(inOrder);
+        int bytesMax = 100_000;
+        try (PartitionFetchCursor leaving = broker.open(10)) {
+            leaving.poll();
+            leaving.read(bytesMax, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan());
+            broker.settle();
+        }
+        long startMs = broker.nowMs();
+
+        try (PartitionFetchCursor next = broker.open(100)) {
+            fetch(next, bytesMax);
+        }
+
+        assertThat(broker.nowMs() - startMs).isLessThan(1_000);
     }
 
     @Test
