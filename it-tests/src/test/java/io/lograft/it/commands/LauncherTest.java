@@ -279,6 +279,16 @@ class LauncherTest {
                 .contains("MaxHeapSize=" + (256 << 20), "lograft ");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmn400m", "-XX:NewSize=400m", "-XX:MaxNewSize=400m"})
+    void theYoungGenerationOfABrokerDoesNotTakeTheWholeHeapOfACommand(String option) throws Exception {
+        assertThat(shell.with("LOGRAFT_JAVA_OPTS", option + " -XX:+PrintCommandLineFlags")
+                        .run(TIMEOUT, LAUNCHER, "--version")
+                        .orFail())
+                .contains("MaxHeapSize=")
+                .doesNotContain("NewSize=");
+    }
+
     @Test
     void inAContainerOnlyTheBrokerGetsItsInitialHeapAndItsAgents() throws Exception {
         String options = "-Xms9g -javaagent:exporter.jar -Dcom.sun.management.jmxremote.port=9999 -Dkept=1";
