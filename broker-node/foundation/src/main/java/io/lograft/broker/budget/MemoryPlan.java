@@ -186,7 +186,7 @@ public final class MemoryPlan {
         return heapBytes / (isForRestarts ? 32 : 128);
     }
 
-    /** Returns the most state with any features. It fits the serial collector's old generation, which is two thirds. */
+    /** Returns the most state with any features. It fits the serial old generation at the JVM's default of two thirds. */
     long stateBytesMax() {
         return heapBytes / 100 * 64;
     }
