@@ -122,6 +122,21 @@ final class TransactionLogTest {
     }
 
     @Test
+    void aTransactionThatIsStillOpenAfterSuchDamageBecomesStableWithItsMarker() throws IOException {
+        append(Transactions.batch(A, 0, 0, "k", "1"), Compactions.batch("k", "damaged"));
+        int lastByte = (int) harness.log.sizeBytes() - 1;
+        append(Compactions.batch("k", "plain"));
+        harness.closeCleanly(2);
+        store.flipBit(LogHarness.NAME + "/00000000000000000000.log", lastByte, 0);
+        harness.open(nowMs);
+
+        append(Transactions.marker(A, 1, COMMIT, 0));
+
+        assertThat(harness.log.lastStableOffset(3)).isZero();
+        assertThat(harness.log.lastStableOffset(4)).isEqualTo(4);
+    }
+
+    @Test
     void aReadThatBeginsAtAnAbortMarkerReturnsItsAbortedTransaction() throws IOException {
         append(Transactions.batch(A, 0, 0, "k", "a"), Transactions.batch(B, 0, 0, "k", "b"));
         append(Transactions.marker(B, 0, ABORT, 0), Transactions.marker(A, 0, ABORT, 0));

@@ -5,9 +5,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Tracks the transactions that hold a partition's last stable offset back. These are the open transactions, and the
@@ -22,7 +20,8 @@ final class UnstableTransactions {
     /** In the order of the markers. */
     private final Deque<Ended> ended = new ArrayDeque<>();
 
-    private final NavigableSet<Long> firstOffsetsOfEnded = new TreeSet<>();
+    /** With their number, because a transaction that {@link #mayHaveEnded} can end again. */
+    private final NavigableMap<Long, Integer> firstOffsetsOfEnded = new TreeMap<>();
 
     void opened(CachedProducerState producer) {
         open.put(producer.openOffset, producer);
@@ -35,13 +34,12 @@ final class UnstableTransactions {
 
     /** Adds a transaction that may have begun and ended between these offsets. No other may have a later marker. */
     void mayHaveEnded(long firstOffset, long markerOffset) {
-        ended.removeIf(each -> each.firstOffset() == firstOffset);
         add(new Ended(firstOffset, markerOffset));
     }
 
     private void add(Ended transaction) {
         ended.addLast(transaction);
-        firstOffsetsOfEnded.add(transaction.firstOffset());
+        firstOffsetsOfEnded.merge(transaction.firstOffset(), 1, Integer::sum);
     }
 
     /** The producers with an open transaction, the oldest transaction first. */
@@ -57,9 +55,11 @@ final class UnstableTransactions {
     /** Forgets the transactions whose markers are below the high watermark, and returns the last stable offset. */
     long stabilize(long highWatermark) {
         while (!ended.isEmpty() && ended.getFirst().markerOffset() < highWatermark) {
-            firstOffsetsOfEnded.remove(ended.removeFirst().firstOffset());
+            firstOffsetsOfEnded.compute(
+                    ended.removeFirst().firstOffset(), (offset, count) -> count == 1 ? null : count - 1);
         }
-        return firstOpenOffset(ended.isEmpty() ? highWatermark : Math.min(highWatermark, firstOffsetsOfEnded.first()));
+        return firstOpenOffset(
+                ended.isEmpty() ? highWatermark : Math.min(highWatermark, firstOffsetsOfEnded.firstKey()));
     }
 
     /** Replaces the ended transactions by those of another whose markers lie below an offset. */
