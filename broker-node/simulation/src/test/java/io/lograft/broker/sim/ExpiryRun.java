@@ -177,6 +177,10 @@ final class ExpiryRun implements SimTenant {
     private void check(ReplicaRuntime replica) {
         PartitionLog log = replica.log();
         Set<Integer> stored = recordsInFiles(replica);
+        // The records after the newest one in the files may be in a write buffer.
+        int bufferedAfter = diskOf(replica).isMarkedAsBuffered()
+                ? stored.stream().max(Integer::compare).orElse(-1)
+                : Integer.MAX_VALUE;
         // Unless its timestamp is right, a record goes by its append time, which may be an eighth late.
         long expiredMs = RETENTION_MS + (timestamps == Timestamps.RIGHT ? 0 : RETENTION_MS / 8) + OUTAGE_MS;
         long erasedMs = expiredMs + RetentionPolicy.eraseDelayMs(RETENTION_MS, SEGMENT_MS) + 2 * CHECK_MS;
@@ -188,7 +192,7 @@ final class ExpiryRun implements SimTenant {
             boolean isKnown = log.lastOf(record.number()).isPresent();
             require(
                     Invariant.KEPT_WITHIN_RETENTION,
-                    ageMsMax >= RETENTION_MS || (isServed && isStored),
+                    ageMsMax >= RETENTION_MS || (isServed && (isStored || record.number() > bufferedAfter)),
                     replica,
                     record);
             require(
@@ -221,11 +225,7 @@ final class ExpiryRun implements SimTenant {
     }
 
     private Set<Integer> recordsInFiles(ReplicaRuntime replica) {
-        FileStore files = cluster.machine(replica.broker().value())
-                .storage()
-                .disks()
-                .getFirst()
-                .files();
+        FileStore files = diskOf(replica).files();
         Set<Integer> numbers = new HashSet<>();
         try {
             for (String name : files.list(replica.name())) {
@@ -237,6 +237,10 @@ final class ExpiryRun implements SimTenant {
             throw new UncheckedIOException(failed);
         }
         return numbers;
+    }
+
+    private SimDisk diskOf(ReplicaRuntime replica) {
+        return cluster.machine(replica.broker().value()).storage().disks().getFirst();
     }
 
     private PartitionImage partition() {

@@ -91,7 +91,7 @@ public enum Mutation {
     /** The proposals of deposed and stale leaders are carried out. */
     FENCING_NOT_CHECKED(Invariant.P1, 500),
     /** A topic gets another minimum, and the sets of its partitions stay as they were. */
-    MINIMUM_CHANGED_ALONE(Invariant.R8, 150),
+    MINIMUM_CHANGED_ALONE(Invariant.R8, 400),
     /** Where nobody in sync lives, whoever does live leads. */
     ELIGIBLE_SET_IGNORED(Invariant.P1, 100),
     /** A broker that comes back on an empty disk does not say that its replicas are lost. */

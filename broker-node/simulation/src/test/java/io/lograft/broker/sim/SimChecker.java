@@ -424,6 +424,7 @@ public final class SimChecker {
                 partition.reports().stream().filter(ReplicaReport::isDoubtful).map(ReplicaReport::broker);
         List<BrokerId> lacking = Stream.of(partition.isr().stream(), partition.eligible().stream(), doubtful)
                 .flatMap(members -> members)
+                .distinct()
                 .filter(member -> {
                     SimStorage storage = cluster.machine(member.value()).storage();
                     SimLog log = storage.content(partition.id());
