@@ -3,7 +3,6 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedSettingValues.list;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
-import static io.lograft.metadata.setting.NumericSettingRange.longs;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
@@ -31,11 +30,12 @@ public final class StorageSettingTable {
             .described("The size of the journal in each log directory, which lets all partitions there share one fsync."
                     + " It takes at most a hundredth of the disk. With 0, each partition fsyncs its own files.");
 
-    public static final Setting<Long> WRITE_BUFFER_BYTES = ROWS.broker("log.write.buffer.bytes", longs(0, 16L << 30))
+    public static final Setting<Long> WRITE_BUFFER_BYTES = ROWS.broker("log.write.buffer.bytes", longsFrom(0))
             .described(
                     "The memory outside the heap in which busy partitions collect their appends, for all log directories"
                             + " together. Each such partition needs 512 KiB. The default is 4 MiB plus 5 % of the heap beyond"
-                            + " 256 MiB, and at most 256 MiB. With 0, each append is written at once.");
+                            + " 256 MiB, and at most 256 MiB. You can set up to half of the heap's size. With 0, each append is written"
+                            + " at once.");
 
     public static final Setting<Long> MOVE_BYTES_PER_SECOND = ROWS.broker(
                     "replica.alter.log.dirs.io.max.bytes.per.second",

@@ -66,13 +66,19 @@ final class BrokerConfigBuilder {
 
     private static MemoryPlan memoryPlan(BrokerConfigValues values) throws ConfigException {
         Optional<Long> remoteCache = values.optional(RemoteStorageSettingTable.REMOTE_CACHE_BYTES);
+        Optional<Long> writeBuffers = values.optional(StorageSettingTable.WRITE_BUFFER_BYTES);
+        // The JVM's limit outside the heap follows from the heap, and the network's buffers need the rest.
+        long writeBuffersMax = MemoryPlan.ofThisProcess().heapBytes() / 2;
+        values.require(
+                writeBuffers.orElse(0L) <= writeBuffersMax,
+                StorageSettingTable.WRITE_BUFFER_BYTES,
+                "at most half of the heap (" + writeBuffersMax + ")");
         return MemoryPlan.ofThisProcess()
                 .withSetting(MemoryBudgetCategory.COMPACTION, values.optional(RetentionSettingTable.CLEANER_MAP_BYTES))
                 .withSetting(MemoryBudgetCategory.REMOTE_CACHE, remoteCache)
                 // That setting limits all that readers cache.
                 .withSetting(MemoryBudgetCategory.REMOTE_INDEXES, remoteCache.map(given -> 0L))
-                .withSetting(
-                        MemoryBudgetCategory.WRITE_BUFFERS, values.optional(StorageSettingTable.WRITE_BUFFER_BYTES))
+                .withSetting(MemoryBudgetCategory.WRITE_BUFFERS, writeBuffers)
                 .withSetting(MemoryBudgetCategory.GROUPS, values.optional(GroupSettingTable.STATE_BYTES_MAX))
                 .withSetting(
                         MemoryBudgetCategory.PRODUCERS,

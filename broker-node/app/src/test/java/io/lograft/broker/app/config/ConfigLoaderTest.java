@@ -61,6 +61,17 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void theWriteBuffersMayTakeHalfOfTheHeapsSize() throws Exception {
+        long half = MemoryPlan.ofThisProcess().heapBytes() / 2;
+
+        assertThat(load("log.write.buffer.bytes=" + half).heap().plan().bytes(MemoryBudgetCategory.WRITE_BUFFERS))
+                .isEqualTo(half);
+        assertThatThrownBy(() -> load("log.write.buffer.bytes=" + (half + 1)))
+                .hasMessageContaining("log.write.buffer.bytes")
+                .hasMessageContaining("half of the heap");
+    }
+
+    @Test
     void theRegistryTakesItsDefaultPortOnlyIfNoOtherIsNamed() throws Exception {
         String ports = "listeners=grpc://:7500,raft://:7501,http://:7502";
 
