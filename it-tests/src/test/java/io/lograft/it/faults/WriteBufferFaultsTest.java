@@ -81,10 +81,12 @@ class WriteBufferFaultsTest {
                 awaitBuffers(cluster, load);
             }
 
-            Path ballast = power.diskOf(followerOf(cluster)).fill();
-            load.awaitMore(20_000, PATIENCE);
-            Files.delete(ballast);
-            awaitBuffers(cluster, load);
+            for (int broker : List.of(followerOf(cluster), leaderOf(cluster))) {
+                Path ballast = power.diskOf(broker).fill();
+                load.awaitMore(40_000, PATIENCE);
+                Files.delete(ballast);
+                awaitBuffers(cluster, load);
+            }
 
             SmallDisk hung = power.diskOf(followerOf(cluster));
             hung.freeze();
@@ -93,7 +95,7 @@ class WriteBufferFaultsTest {
         });
     }
 
-    /** The broker that has lost an acknowledged record returns first, and must not lead without it. */
+    /** The broker must report that it may have lost records, and get them back. */
     @Test
     @Tag("long")
     void aKillTakesAcknowledgedRecordsFromABrokerWhoseFsyncsHangAndTheOthersKeepThem() throws Exception {
@@ -111,6 +113,8 @@ class WriteBufferFaultsTest {
 
             brokers.restart(List.of(1, 2));
             brokers.restart(List.of(3));
+
+            assertThat(brokers.said(1)).containsPattern(MARKED + "-0.*not fsynced before the last stop may be lost");
 
             Eventually.holds(
                     PATIENCE,
@@ -173,6 +177,10 @@ class WriteBufferFaultsTest {
     }
 
     private static int followerOf(Lograft cluster) {
-        return cluster.admin().describeTopic(TOPIC).partitions().getFirst().leader() % 3 + 1;
+        return leaderOf(cluster) % 3 + 1;
+    }
+
+    private static int leaderOf(Lograft cluster) {
+        return cluster.admin().describeTopic(TOPIC).partitions().getFirst().leader();
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.dump;
 
+import io.lograft.broker.log.buffer.WriteBufferPool;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -125,6 +126,7 @@ public final class LogDump {
                                 ".kafka-variables",
                                 ".remote-storage",
                                 "repaired-logs",
+                                WriteBufferPool.MARKER,
                                 "scrub-checkpoint")
                         .contains(name)
                 || name.matches("(broker\\.out|audit\\.jsonl)(\\.[0-9])?")

@@ -8,6 +8,7 @@ import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.Closeables;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.retention.OverdueRecordSearch;
@@ -29,8 +30,10 @@ import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
 import io.lograft.record.SentSequences;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -134,6 +137,11 @@ public final class PartitionLog {
      */
     public boolean startsWithinFirst(ByteBuffer batches) {
         return appender.startsWithinFirst(batches);
+    }
+
+    /** Returns true if the write buffer has no room for these batches, so that appending them may wait for the disk. */
+    public boolean blocksToAppend(ByteBuffer batches) {
+        return contents.active().log().blocksToAppend(contents.active().sizeBytes(), batches.remaining());
     }
 
     /** Whether batches from the leader stay in memory and in the page cache, as consumers read them here. */
@@ -611,10 +619,15 @@ public final class PartitionLog {
         writeBacks.complete(writeBack);
     }
 
-    /** Frees the disk space that a crashed process may have reserved. It had only the last two segments in use. */
-    public void freeFormerReservations() throws IOException {
-        List<Segment> segments = contents.segments();
-        for (Segment segment : segments.subList(Math.max(0, segments.size() - 2), segments.size())) {
+    /**
+     * Frees the disk space that a crashed process may have reserved for the segments from this offset on. That changes
+     * their files' times, so those of an idle log are left alone.
+     */
+    public void freeFormerReservations(long fromOffset) throws IOException {
+        for (Segment segment : contents.segments().reversed()) {
+            if (segment.nextOffset() <= fromOffset) {
+                return;
+            }
             segment.log().freeFormerReservation();
         }
     }
@@ -691,10 +704,9 @@ public final class PartitionLog {
 
     private void close() throws IOException {
         contents.budgeted().close();
-        flushTracker.closeUnforced();
-        for (Segment segment : contents.segments()) {
-            segment.close();
-        }
+        List<Closeable> files = new ArrayList<>(List.of(flushTracker::closeUnforced));
+        contents.segments().forEach(segment -> files.add(segment::close));
+        Closeables.closeAll(files);
         for (FileDeletionTask segment : takeDiscarded()) {
             segment.run();
         }

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.buffer.BufferedLogFile;
+import io.lograft.broker.log.io.Closeables;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
@@ -132,9 +133,7 @@ final class SegmentFiles implements ReleasableLogFile.Location {
     }
 
     void close() throws IOException {
-        for (LogFile file : all()) {
-            file.close();
-        }
+        Closeables.closeAll(all());
     }
 
     /** Closes and deletes the files, the log file first. */

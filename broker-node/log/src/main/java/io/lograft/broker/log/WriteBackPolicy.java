@@ -39,7 +39,7 @@ final class WriteBackPolicy {
     private long bytesOfLastSecond;
     /** Whether a segment may have a buffer, which stays true after a failed step. */
     private boolean isBuffering;
-    /** Whether the buffer belongs to a segment that is no longer the active one, or has been cut. */
+    /** Whether the buffer's segment is no longer the active one, has been cut, or gets no more space. */
     private boolean isOutdated;
 
     private long reservedEnd;
@@ -117,8 +117,9 @@ final class WriteBackPolicy {
     /** Takes the outcome of a step. A failed write is not repeated, because the next one or an fsync covers its bytes. */
     void completed(Step step, boolean isDone) {
         waitsForTick |= !isDone;
-        if (isDone && step instanceof Step.Reserve reserve) {
+        if (step instanceof Step.Reserve reserve) {
             reservedEnd = reserve.sizeBytes();
+            isOutdated |= !isDone;
         } else if (isDone && step instanceof Step.StopBuffering) {
             isBuffering = false;
             isOutdated = false;

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.log.buffer.WriteBufferConfig;
 import io.lograft.broker.log.buffer.WriteBufferPool;
@@ -85,7 +86,7 @@ final class LogWriteBufferTest {
         create(kind.storeAt(root), LogConfig.DEFAULTS.withSegmentBytes(2 * MIB));
 
         follow(200);
-        assertThat(pool.usedBytes() > 0).isEqualTo(kind.reserves());
+        assertThat(pool.usedBytes() > 0).isEqualTo(kind.reservesAt(root));
         harness.log.cacheAsFollower(true);
         assertThat(harness.readFrom(0, 100_000)).isEqualTo(written.toByteArray());
         follow(40);
@@ -123,7 +124,7 @@ final class LogWriteBufferTest {
     @Test
     void aLogThatTurnsIdleGivesBackItsMemoryAndItsDiskSpace() throws IOException {
         createBusy();
-        assertThat(disk.reservedBeyondEnds()).isBetween(MIB / 2L, (long) MIB);
+        assertThat(disk.reservedBeyondEnds()).isBetween(MIB / 2L, 2L * MIB);
 
         passSeconds(harness.log, 2);
 
@@ -223,6 +224,32 @@ final class LogWriteBufferTest {
         harness.log = harness.directory.openAbandoned(LogHarness.NAME, LogConfig.DEFAULTS, NOW_MS);
 
         assertThat(harness.readFrom(0, MIB)).isEqualTo(written.toByteArray());
+    }
+
+    @Test
+    void aLogWhoseBufferCouldNotBeWrittenIsClosedAndNotOpenedAgain() throws IOException {
+        createBusy();
+
+        disk.failAt(1, FaultyFileStore.Fault.IO_ERROR);
+        harness.log.abandon();
+
+        assertThat(disk.openFiles()).noneMatch(path -> path.startsWith(LogHarness.NAME.toString()));
+        assertThatThrownBy(() -> harness.directory.openAbandoned(LogHarness.NAME, LogConfig.DEFAULTS, NOW_MS))
+                .hasMessageContaining("buffered records could not be written");
+    }
+
+    @Test
+    void aBusyLogOnANearlyFullDiskGivesBackItsBufferAndItsSpace() throws IOException {
+        createBusy();
+        disk.capacityBytes((Long.MAX_VALUE - disk.usableBytes()) * 5 / 4);
+
+        for (int second = 0; second < 3; second++) {
+            follow(15);
+            passSeconds(harness.log, 1);
+        }
+
+        assertThat(disk.exists(WriteBufferPool.MARKER)).isFalse();
+        assertThat(disk.reservedBeyondEnds()).isZero();
     }
 
     @Test

@@ -146,12 +146,15 @@ final class ReplicaLogSearch {
         return homes.stream().limit(1).anyMatch(home -> mayLackTail(home, partition.commitMode() == FlushMode.OS));
     }
 
-    /** Unflushed records can be committed with the commit mode QUORUM, and in a log with {@code flush.mode=os}. */
+    /**
+     * Unflushed records can be committed with the commit mode QUORUM, and in a log with {@code flush.mode=os}. Such a log
+     * has no buffer. But one whose {@code partition.metadata} was damaged has that mode too, so it proves nothing with QUORUM.
+     */
     private boolean mayLackTail(Directory directory, boolean isOs) {
         boolean isQuorum = partition.commitMode() == FlushMode.QUORUM;
         return switch (directory.found().loss()) {
             case NONE -> false;
-            case BUFFERED -> isQuorum && !isOs;
+            case BUFFERED -> isQuorum;
             case ALL -> isQuorum || isOs;
         };
     }

@@ -607,7 +607,7 @@ public final class DirectoryReplicaHost {
 
     // ---- shutdown
 
-    /** Stops the replicas of a failed directory. Only the failure marker is still written. */
+    /** Stops the replicas of a failed directory. Only the failure marker and their write buffers are still written. */
     CompletableFuture<Void> abandon(IOException cause) {
         return FileIoTask.execute(storage, () -> {
             if (!DiskFault.isPermissionDenied(cause)) {

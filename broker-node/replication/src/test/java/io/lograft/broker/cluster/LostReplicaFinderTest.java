@@ -94,7 +94,7 @@ class LostReplicaFinderTest {
     }
 
     @Test
-    void lostWriteBuffersCountLikeAPowerCutWithQuorumButNotForALogThatHadNone() {
+    void lostWriteBuffersCountLikeAPowerCutOnlyWithTheCommitModeQuorum() {
         raiseVersion();
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
         LostReplica whole = new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100);
@@ -105,7 +105,8 @@ class LostReplicaFinderTest {
         assertThat(withQuorum(UnflushedLoss.NONE, FlushMode.COMMIT, List.of(SELF), List.of()))
                 .containsExactly(whole);
         assertThat(withQuorum(UnflushedLoss.BUFFERED, FlushMode.OS, List.of(SELF), List.of()))
-                .containsExactly(whole);
+                .as("a log whose partition.metadata was restored")
+                .containsExactly(tail);
         assertThat(find(afterKill, log(FlushMode.OS), Set.of())).containsExactly(whole);
         assertThat(find(afterKill, log(FlushMode.COMMIT), Set.of())).containsExactly(whole);
     }

@@ -70,6 +70,11 @@ final class BufferedFileEnd {
         return position + source.remaining() <= reservedEnd && buffer.add(position, source);
     }
 
+    /** Returns true if the file is written directly, and the buffer may have no room for this append. */
+    synchronized boolean blocksToAdd(long position, int bytes) {
+        return bypassesPageCache() && (position + bytes > reservedEnd || !buffer.hasMemoryFor(bytes));
+    }
+
     /** Returns the file's size including the buffer, or -1 if the file has all bytes. */
     synchronized long sizeBytes() {
         return buffer.isEmpty() ? -1 : buffer.end();
@@ -142,7 +147,7 @@ final class BufferedFileEnd {
         try {
             file.write(from, slices(from, to).toArray(ByteBuffer[]::new));
         } catch (DiskFullException full) {
-            // A file system that copies on write may not keep a reservation.
+            // A block that the file shares with a copy has to be written elsewhere, which no reservation covers.
             takeAppendsUpTo(0);
             throw full;
         }

@@ -74,6 +74,12 @@ public final class BufferedLogFile implements LogFile {
         return end.get() != null;
     }
 
+    /** Returns true if this append may have to wait for a direct write, and so for the disk itself. */
+    public boolean blocksToAppend(long position, int bytes) {
+        BufferedFileEnd buffered = end.get();
+        return buffered != null && buffered.blocksToAdd(position, bytes);
+    }
+
     /** Adds bytes at the file's end. If the buffer has no room for them, they go to the file as by {@link #write}. */
     public void append(long position, ByteBuffer source, Route route) throws IOException {
         BufferedFileEnd buffered = end.get();

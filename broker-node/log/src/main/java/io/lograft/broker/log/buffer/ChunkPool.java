@@ -31,9 +31,13 @@ final class ChunkPool {
         return config.get();
     }
 
+    synchronized boolean has(int count) {
+        return count <= free.size() + unallocatedCount();
+    }
+
     /** Adds so many chunks to the list. Returns false and adds none if the pool has too few. */
     synchronized boolean take(int count, List<ByteBuffer> into) {
-        if (count > free.size() + unallocatedCount()) {
+        if (!has(count)) {
             return false;
         }
         for (int i = 0; i < count; i++) {

@@ -54,6 +54,11 @@ final class WriteBuffer {
         return pageOf(position + config.pageBytes() - 1);
     }
 
+    /** Returns true if the pool has the memory for so many more bytes, wherever they begin. */
+    boolean hasMemoryFor(int bytes) {
+        return pool.has(Math.ceilDiv(bytes, config.chunkBytes()) + 1);
+    }
+
     /** Copies bytes that continue the file. Returns false and changes nothing if the pool has too little memory. */
     boolean add(long position, ByteBuffer source) {
         if (isEmpty()) {

@@ -62,8 +62,11 @@ public record WriteBufferConfig(long poolBytes, int chunkBytes) {
         return chunkBytes / 2;
     }
 
-    /** Returns how much disk space to reserve for a log that has grown by so much in the last second: 1 to 16 MiB. */
+    /**
+     * Returns how much disk space to reserve for a log that has grown by so much in the last second, which is 1 to 64 MiB.
+     * It lasts for four seconds, because a disk that stalls cannot reserve more.
+     */
     public long reservedBytes(long recentBytes) {
-        return Math.clamp(recentBytes, 16L * chunkBytes, 256L * chunkBytes);
+        return Math.clamp(4 * recentBytes, 16L * chunkBytes, 1_024L * chunkBytes);
     }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
  * <p>Thread-safe. Lock order: {@code marking}, then this object's monitor, which is never held during a call to the disk.
  */
 public final class WriteBufferPool {
-    /** The name of the empty marker file in the log directory. */
-    public static final String MARKER = ".write-buffers";
+    /** The name of the empty marker file in the log directory. It has no dot, so that {@code mv *} takes it along. */
+    public static final String MARKER = "write-buffers";
 
     /** A disk with less free space, or with less than a quarter if that is smaller, keeps it for records. */
     private static final long FREE_BYTES_MIN = 1L << 30;

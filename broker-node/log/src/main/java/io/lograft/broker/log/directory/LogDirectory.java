@@ -303,7 +303,7 @@ public final class LogDirectory implements AutoCloseable {
         PartitionLog opened = recovery(log, wasClosedCleanly).open(folder.partition(), config, nowMs);
         try {
             if (writeBuffers.wasInUseAtStart()) {
-                opened.freeFormerReservations();
+                opened.freeFormerReservations(log.offsets().recoveryPoint());
             }
             return opened;
         } catch (IOException failed) {

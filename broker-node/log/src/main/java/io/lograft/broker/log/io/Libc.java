@@ -20,14 +20,14 @@ import java.util.Map;
  * the cause of a failure, because each caller continues with Java's own operations, which do. Thread-safe.
  */
 final class Libc {
-    /** The value of {@code O_DIRECT} on each supported processor. */
+    /** The value of {@code O_DIRECT} on the usual processors. */
     private static final Map<String, Integer> DIRECT_FLAGS = Map.of("amd64", 0x4000, "aarch64", 0x10000);
 
-    static final boolean IS_AVAILABLE =
-            System.getProperty("os.name").equals("Linux") && DIRECT_FLAGS.containsKey(System.getProperty("os.arch"));
+    static final boolean IS_AVAILABLE = System.getProperty("os.name").equals("Linux");
 
     static final int O_RDONLY = 0;
     static final int O_WRONLY = 1;
+    /** It is 0 on another processor. */
     static final int O_DIRECT = DIRECT_FLAGS.getOrDefault(System.getProperty("os.arch"), 0);
 
     /** The most buffers of one {@link #write}. */

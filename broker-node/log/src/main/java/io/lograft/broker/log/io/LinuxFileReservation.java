@@ -20,7 +20,7 @@ final class LinuxFileReservation implements FileReservation {
         if (!Libc.IS_AVAILABLE) {
             return Optional.empty();
         }
-        int direct = Libc.open(file, Libc.O_WRONLY | Libc.O_DIRECT);
+        int direct = Libc.O_DIRECT == 0 ? -1 : Libc.open(file, Libc.O_WRONLY | Libc.O_DIRECT);
         int descriptor = direct >= 0 ? direct : Libc.open(file, Libc.O_WRONLY);
         return descriptor < 0 ? Optional.empty() : Optional.of(new LinuxFileReservation(descriptor, direct >= 0));
     }

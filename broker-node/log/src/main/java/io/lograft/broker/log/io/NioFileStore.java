@@ -130,8 +130,16 @@ public final class NioFileStore implements FileStore {
         }
     }
 
+    /** One that copies on write, such as ZFS or Btrfs, accepts a reservation, and may still find no room for the bytes. */
+    static boolean keepsReservations(java.nio.file.FileStore disk) {
+        return Set.of("ext4", "xfs", "tmpfs").contains(disk.type());
+    }
+
     /** Opens a reservation by the file's path. Returns empty if that may belong to another file by now. */
-    Optional<FileReservation> openReservation(NioLogFile file) {
+    Optional<FileReservation> openReservation(NioLogFile file) throws IOException {
+        if (!keepsReservations(disk())) {
+            return Optional.empty();
+        }
         Lock lock = lockAgainstRenames();
         try {
             boolean hasPath =

@@ -277,9 +277,13 @@ final class NioLogFile implements LogFile {
     @Override
     public Optional<FileReservation> openReservation() throws IOException {
         RefCountedFileChannel open = store.openFiles().openWithEviction(this::reopen);
-        Optional<FileReservation> opened = store.openReservation(this);
-        if (opened.isEmpty()) {
-            open.release();
+        Optional<FileReservation> opened = Optional.empty();
+        try {
+            opened = store.openReservation(this);
+        } finally {
+            if (opened.isEmpty()) {
+                open.release();
+            }
         }
         store.openFiles().closeSurplus(store);
         return opened.map(reservation -> new Reservation(reservation, open));

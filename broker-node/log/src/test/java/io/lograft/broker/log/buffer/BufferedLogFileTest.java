@@ -19,15 +19,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A buffered file behaves like a plain one, whatever the disk can do, and its pool tells when it may not. */
 final class BufferedLogFileTest {
@@ -76,7 +79,7 @@ final class BufferedLogFileTest {
             }
             file.close();
 
-            assertThat(hasBuffered).isEqualTo(kind.reserves());
+            assertThat(hasBuffered).isEqualTo(kind.reservesAt(root));
             assertThat(Arrays.mismatch(AtomicFileIo.read(store, NAME), Arrays.copyOf(expected, size)))
                     .as("the first wrong byte, with seed %d", seed)
                     .isNegative();
@@ -134,7 +137,7 @@ final class BufferedLogFileTest {
 
     @Test
     void appendsReadsAndDirectWritesMayOverlap() throws Exception {
-        assumeTrue(FileSystemKind.THIS_MACHINE.reserves());
+        assumeTrue(FileSystemKind.THIS_MACHINE.reservesAt(root));
         open(FileSystemKind.THIS_MACHINE.storeAt(root));
         byte[] expected = new byte[24 * MIB];
         new Random(1).nextBytes(expected);
@@ -185,6 +188,36 @@ final class BufferedLogFileTest {
         file.close();
 
         assertThat(Arrays.mismatch(AtomicFileIo.read(store, NAME), expected)).isNegative();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {MIB / 2, 4 * MIB})
+    void whileADirectWriteHangsEveryAppendThatWouldWaitSaysSo(int reservedBytes) throws Exception {
+        CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        open(FileSystemKind.withHookInDirectWrites(new FaultyFileStore(), () -> {
+            hasBegun.complete(null);
+            mayEnd.join();
+        }));
+        file.reserve(pool, reservedBytes);
+        file.append(0, ByteBuffer.allocate(10_000), Route.DIRECT);
+        int size = 10_000;
+
+        try (ExecutorService flushThread = Executors.newSingleThreadExecutor()) {
+            Future<?> writeBack = flushThread.submit(() -> {
+                file.writeBack();
+                return null;
+            });
+            hasBegun.join();
+            mayEnd.completeOnTimeout(null, 1, TimeUnit.MINUTES);
+            for (; !file.blocksToAppend(size, 10_000) && !mayEnd.isDone(); size += 10_000) {
+                file.append(size, ByteBuffer.allocate(10_000), Route.DIRECT);
+            }
+            assertThat(mayEnd.complete(null)).as("no append has waited").isTrue();
+            writeBack.get();
+        }
+
+        assertThat(size).isGreaterThan(Math.min(reservedBytes, MIB) * 3 / 4);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.lograft.broker.log.io;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,16 +14,17 @@ public enum FileSystemKind {
     THIS_MACHINE,
     /** As on macOS. */
     WITHOUT_NATIVE_CALLS,
-    /** As on NFS 3. */
+    /** As on a kernel that refuses the call. */
     WITHOUT_FALLOCATE,
     /** A direct write is refused, after it has left garbage in its first page. */
     WITHOUT_DIRECT_WRITES;
 
     /** Returns whether a file of this kind can get a write buffer. */
-    public boolean reserves() {
+    public boolean reservesAt(Path root) throws IOException {
         return switch (this) {
             case IN_MEMORY -> true;
-            case THIS_MACHINE, WITHOUT_DIRECT_WRITES -> Libc.IS_AVAILABLE;
+            case THIS_MACHINE, WITHOUT_DIRECT_WRITES ->
+                Libc.IS_AVAILABLE && NioFileStore.keepsReservations(Files.getFileStore(root));
             case WITHOUT_NATIVE_CALLS, WITHOUT_FALLOCATE -> false;
         };
     }
@@ -41,6 +43,31 @@ public enum FileSystemKind {
 
     private static FileStore storeAt(Path root, Function<Path, Optional<FileReservation>> reservations) {
         return new NioFileStore(root, new OpenFileCache(64), reservations);
+    }
+
+    /** Returns a store that runs a task before each direct write. */
+    public static FileStore withHookInDirectWrites(FileStore files, Runnable hook) {
+        return new ForwardingStore(files) {
+            @Override
+            public LogFile open(String path, OpenMode mode) throws IOException {
+                return new ForwardingFile(super.open(path, mode)) {
+                    @Override
+                    public Optional<FileReservation> openReservation() throws IOException {
+                        return super.openReservation().map(real -> withHook(real, hook));
+                    }
+                };
+            }
+        };
+    }
+
+    private static FileReservation withHook(FileReservation real, Runnable hook) {
+        return new ForwardingReservation(real) {
+            @Override
+            public boolean writeDirectly(long position, List<ByteBuffer> pages) throws IOException {
+                hook.run();
+                return super.writeDirectly(position, pages);
+            }
+        };
     }
 
     private static FileReservation withoutFallocate(FileReservation real) {

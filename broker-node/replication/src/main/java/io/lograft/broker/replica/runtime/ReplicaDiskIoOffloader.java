@@ -18,17 +18,18 @@ record ReplicaDiskIoOffloader(PartitionLog log, ReplicaTaskExecutor loop)
     @Override
     public boolean blocks(ReplicaEffect effect) {
         if (effect instanceof ReplicaEffect.OnLog change) {
-            return needsFsync(change);
+            return waitsForDisk(change);
         }
         return effect instanceof ReplicaEffect.SendFollowing following
                 && ReplicationEffectExecutor.carriesProducers(following);
     }
 
-    private boolean needsFsync(ReplicaEffect.OnLog change) {
+    private boolean waitsForDisk(ReplicaEffect.OnLog change) {
         return switch (change) {
             case ReplicaEffect.Append append -> false;
             case ReplicaEffect.AppendReplicated append ->
-                log.startsWithinFirst((ByteBuffer) append.payload())
+                log.blocksToAppend((ByteBuffer) append.payload())
+                        || log.startsWithinFirst((ByteBuffer) append.payload())
                         || DamagePlaceholder.isAlone((ByteBuffer) append.payload());
             case ReplicaEffect.AdvanceLogStart start -> log.blocksToStartAt(start.offset());
             case ReplicaEffect.TruncateTo truncate -> true;
