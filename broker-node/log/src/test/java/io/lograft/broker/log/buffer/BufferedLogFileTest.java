@@ -110,7 +110,9 @@ final class BufferedLogFileTest {
             default -> {
                 int count =
                         random.nextInt(10) == 0 ? 4_096 - size % 4_096 : 1 + random.nextInt(1 << random.nextInt(20));
-                Route route = random.nextInt(4) == 0 ? Route.values()[random.nextInt(2)] : Route.DIRECT;
+                Route route = random.nextInt(4) == 0
+                        ? (random.nextBoolean() ? Route.CACHED : Route.UNBUFFERED)
+                        : Route.DIRECT;
                 file.append(size, fill(random, expected, size, count), route);
                 return size + count;
             }
