@@ -143,7 +143,10 @@ final class ConsistencyVerifier {
         boolean fits = expected.producerId() == header.producerId()
                 && expected.epoch() == header.producerEpoch()
                 && expected.lastSequence() == header.lastSequence();
-        if (!fits && !header.isControl()) {
+        // Compaction puts an empty batch without a producer in the place of removed ones, and leaves older snapshots
+        // alone.
+        boolean isFiller = header.recordCount() == 0 && !header.hasProducer();
+        if (!fits && !header.isControl() && !isFiller) {
             out.problem(
                     snapshotPath,
                     -1,

@@ -125,6 +125,8 @@ public final class LogDump {
                                 ".secured",
                                 ".kafka-variables",
                                 ".remote-storage",
+                                "metadata-copy",
+                                "metadata-copy.former",
                                 "repaired-logs",
                                 WriteBufferPool.MARKER,
                                 "scrub-checkpoint")

@@ -2,11 +2,15 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchRewriter;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,7 +95,7 @@ final class LogDumpTest {
         byte[] content = Files.readAllBytes(active.toPath());
         int flushed = content.length - lastBatchBytes(active);
         for (int size = flushed - 1; size < content.length; size++) {
-            Files.write(active.toPath(), java.util.Arrays.copyOf(content, size));
+            Files.write(active.toPath(), Arrays.copyOf(content, size));
             Dumps.Result result = Dumps.verify(root);
             assertThat(result.problems())
                     .as("cut at %d, flushed to %d", size, flushed)
@@ -190,13 +194,29 @@ final class LogDumpTest {
     }
 
     @Test
+    void aSnapshotMayNameABatchThatCompactionHasEmptied() throws IOException {
+        SampleDirectory.write(root);
+        Path first = partition().resolve("00000000000000000000.log");
+        ByteBuffer batches = ByteBuffer.wrap(Files.readAllBytes(first));
+        ByteBuffer fillers = ByteBuffer.allocate(batches.limit());
+        for (int at = 0; at < batches.limit(); ) {
+            BatchHeader batch = BatchHeader.read(batches, at);
+            fillers.put(BatchRewriter.filler(batch.baseOffset(), batch.lastOffset(), batch.leaderEpoch()));
+            at += batch.sizeBytes();
+        }
+        Files.write(first, Arrays.copyOf(fillers.array(), fillers.position()));
+
+        assertThat(Dumps.verify(partition().toFile()).lines()).noneMatch(line -> line.contains("says producer"));
+    }
+
+    @Test
     void gapsAreLegalWhereTheLogIsCompacted() throws IOException {
         SampleDirectory.write(root);
         Path second = files(".log").get(1).toPath();
         byte[] content = Files.readAllBytes(second);
         int size = java.nio.ByteBuffer.wrap(content).getInt(8) + 12;
         // The first batch of the second segment is gone, as after a compaction.
-        Files.write(second, java.util.Arrays.copyOfRange(content, size, content.length));
+        Files.write(second, Arrays.copyOfRange(content, size, content.length));
         Files.delete(files(".index").get(1).toPath());
         Files.delete(files(".timeindex").get(1).toPath());
         assertThat(Dumps.verify(partition().toFile()).kind("problem"))
