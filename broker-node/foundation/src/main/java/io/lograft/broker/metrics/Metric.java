@@ -517,6 +517,11 @@ public enum Metric {
             Type.COUNTER,
             "lograft_journal_declined_rounds",
             "Flushes of a partition that took an fsync of their own, because the journal had no room."),
+    WRITE_BUFFER_REFUSALS(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_write_buffer_refusals",
+            "Requests of busy partitions for a write buffer while all were in use. Each such partition asks once a second."),
     COMPACTION_DIRTY_RATIO(
             Section.COMPACTION,
             Type.GAUGE,

@@ -197,6 +197,13 @@ public final class BrokerReplicationStack {
                         () -> writeBuffers.stream()
                                 .mapToLong(WriteBufferPool::usedBytes)
                                 .sum());
+        environment
+                .metrics()
+                .register(
+                        Metric.WRITE_BUFFER_REFUSALS,
+                        () -> writeBuffers.stream()
+                                .mapToLong(WriteBufferPool::refusalCount)
+                                .sum());
         links = new PeerReachabilityMonitor(
                 loop,
                 new PeerChannels(

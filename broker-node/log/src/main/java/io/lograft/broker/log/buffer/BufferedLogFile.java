@@ -48,7 +48,7 @@ public final class BufferedLogFile implements LogFile {
      * if the disk or the pool cannot do that. Appends beyond any earlier reservation then go straight to the file.
      */
     public boolean reserve(WriteBufferPool pool, long sizeBytes) throws IOException {
-        if ((!isBuffered() && !pool.hasBufferLeft()) || !pool.mayReserve(Math.max(0, sizeBytes - sizeBytes()))) {
+        if ((!isBuffered() && !pool.admits()) || !pool.mayReserve(Math.max(0, sizeBytes - sizeBytes()))) {
             return false;
         }
         BufferedFileEnd reserved;

@@ -31,6 +31,7 @@ public final class WriteBufferPool {
     // The rest is guarded by this object's monitor.
     private boolean isFormerLossUnreported;
     private int bufferCount;
+    private long refusalCount;
     /** Null unless a file was closed with appends that could not be written. */
     private IOException loss;
 
@@ -81,9 +82,16 @@ public final class WriteBufferPool {
         }
     }
 
-    /** Returns true if a further file could get a buffer now. */
-    synchronized boolean hasBufferLeft() {
-        return !isFormerLossUnreported && bufferCount < config().buffersMax();
+    /** Returns how often a file has asked for a buffer while all were in use. */
+    public synchronized long refusalCount() {
+        return refusalCount;
+    }
+
+    /** Returns true if a further file could get a buffer now, and otherwise counts the refusal. */
+    synchronized boolean admits() {
+        boolean isFull = bufferCount >= config().buffersMax();
+        refusalCount += isFull ? 1 : 0;
+        return !isFull && !isFormerLossUnreported;
     }
 
     /** Returns false if the disk would be nearly full with so many more bytes reserved. */
@@ -93,7 +101,7 @@ public final class WriteBufferPool {
 
     /** Returns an empty buffer, unless too many files have one. It must take no append before {@link #updateMarker}. */
     synchronized Optional<WriteBuffer> take() {
-        if (!hasBufferLeft()) {
+        if (!admits()) {
             return Optional.empty();
         }
         bufferCount++;
