@@ -47,13 +47,15 @@ final class FsyncCountTest {
         long before = disk.forces();
         // A block with its recap takes 16 KiB, so this fills two halves of 512 KiB, and begins a third.
         int rounds = 75;
+        // All logs together grow by 512 KiB, for which one of them is written back.
+        int writeBacks = 1;
 
         for (int i = 0; i < rounds; i++) {
             writeToAll();
         }
 
         assertAllAcknowledged(rounds * PARTITIONS);
-        assertThat(disk.forces() - before).isEqualTo(rounds + 2 * PARTITIONS);
+        assertThat(disk.forces() - before).isEqualTo(rounds + 2 * PARTITIONS + writeBacks);
     }
 
     @Test
