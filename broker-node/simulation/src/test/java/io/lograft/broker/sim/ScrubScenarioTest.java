@@ -128,8 +128,11 @@ class ScrubScenarioTest {
         // Each of the small segments takes two seconds.
         tell(new ScrubConfig(32 << 10, 4_000), () -> {
             pass(28_000);
-            ScrubProgress before = scrub(1).progress();
             assertThat(scrub(1).verifiedBytes()).isBetween(10_000L, 17 * 2_048L);
+            // The progress is stored every 30 seconds, and the first pass may be shorter than that.
+            cluster.await("the second pass", () -> scrub(1).progress().endedMs() > 0);
+            pass(40_000);
+            ScrubProgress before = scrub(1).progress();
             cluster.machine(1).crash();
             cluster.machine(1).start();
             pass(1_000);
