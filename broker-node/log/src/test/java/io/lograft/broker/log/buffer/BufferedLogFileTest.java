@@ -139,7 +139,7 @@ final class BufferedLogFileTest {
 
     @Test
     void appendsReadsAndDirectWritesMayOverlap() throws Exception {
-        assumeTrue(FileSystemKind.THIS_MACHINE.reservesAt(root));
+        assumeTrue(FileSystemKind.THIS_MACHINE.reservesAt(root), "this file system cannot reserve space");
         open(FileSystemKind.THIS_MACHINE.storeAt(root));
         byte[] expected = new byte[24 * MIB];
         new Random(1).nextBytes(expected);
