@@ -26,11 +26,13 @@ final class KafkaWinSummary {
             new Kind("(keyed|cloud) .*", "a light load"),
             new Kind("(slow|stalling) disk", "a faulty disk with `flush.mode=commit`"),
             new Kind("slow disk, quorum", "a slow disk"),
-            new Kind("stalling disk, quorum", "a stalling disk"));
+            new Kind("stalling disk, quorum", "a stalling disk"),
+            new Kind("first minute after a restart", "the first minute after a restart"));
 
     private static final List<Kind> FIGURES = List.of(
             new Kind(".*/s", "rate"),
             new Kind(".*CPU.*", "CPU time"),
+            new Kind(".*JIT compilers.*", "the time for compiling"),
             new Kind(".*ms", "latency"),
             new Kind(".*MiB", "memory"));
 
