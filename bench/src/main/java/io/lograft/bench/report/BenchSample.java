@@ -8,6 +8,7 @@ public record BenchSample(String caseName, String system, int round, String figu
     public static final String KAFKA_FSYNC = "Kafka with fsync";
     public static final String KAFKA_CLIENT = "Lograft, Kafka's client";
     public static final String SDK = "Lograft, SDK";
+    public static final String BASELINE_SDK = "baseline, SDK";
 
     public static final String RATE = "1,000 records/s";
     public static final String BROKER_CPU = "brokers' CPU, µs a record";

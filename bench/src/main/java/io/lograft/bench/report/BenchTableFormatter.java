@@ -20,8 +20,12 @@ public final class BenchTableFormatter {
         }
     }
 
-    private static final List<String> SYSTEMS =
-            List.of(BenchSample.KAFKA, BenchSample.KAFKA_FSYNC, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
+    private static final List<String> SYSTEMS = List.of(
+            BenchSample.KAFKA,
+            BenchSample.KAFKA_FSYNC,
+            BenchSample.KAFKA_CLIENT,
+            BenchSample.BASELINE_SDK,
+            BenchSample.SDK);
 
     private static final List<Column> COLUMNS = List.of(
             Column.of(BenchSample.KAFKA),
@@ -29,8 +33,10 @@ public final class BenchTableFormatter {
             Column.of(BenchSample.KAFKA_CLIENT),
             Column.ratio(BenchSample.KAFKA_CLIENT, BenchSample.KAFKA),
             Column.ratio(BenchSample.KAFKA_CLIENT, BenchSample.KAFKA_FSYNC),
+            Column.of(BenchSample.BASELINE_SDK),
             Column.of(BenchSample.SDK),
-            Column.ratio(BenchSample.SDK, BenchSample.KAFKA));
+            Column.ratio(BenchSample.SDK, BenchSample.KAFKA),
+            Column.ratio(BenchSample.SDK, BenchSample.BASELINE_SDK));
 
     private static final String BEHIND = "†";
     private static final String COMPILING = "‡";

@@ -47,8 +47,18 @@ public record BenchCase(
 
     /** Also measures Kafka with an fsync for each write. The case must create its topics in each round. */
     public BenchCase withKafkaFsync() {
-        return with(Stream.concat(contenders.stream(), Stream.of(BenchmarkedSystem.KAFKA_FSYNC))
-                .toList());
+        return plus(BenchmarkedSystem.KAFKA_FSYNC);
+    }
+
+    /** If the case compares the SDK with other brokers, it also measures the SDK on those. They must be Lograft's. */
+    BenchCase withBaselineSdk() {
+        return contenders.containsAll(List.of(BenchmarkedSystem.KAFKA, BenchmarkedSystem.SDK))
+                ? plus(BenchmarkedSystem.BASELINE_SDK)
+                : this;
+    }
+
+    private BenchCase plus(BenchmarkedSystem system) {
+        return with(Stream.concat(contenders.stream(), Stream.of(system)).toList());
     }
 
     private BenchCase with(List<BenchmarkedSystem> systems) {

@@ -10,6 +10,13 @@ import java.util.stream.Stream;
 
 /** The environment variables that select and size the benchmark cases. An empty variable counts as unset. */
 public record BenchOptions(Map<String, String> variables) {
+    /** The systems that the variable of this name can choose. */
+    private static final List<BenchmarkedSystem> SYSTEMS = List.of(
+            BenchmarkedSystem.KAFKA,
+            BenchmarkedSystem.KAFKA_FSYNC,
+            BenchmarkedSystem.KAFKA_CLIENT,
+            BenchmarkedSystem.SDK);
+
     private static final int SMOKE_SCALE_MAX = 10;
     private static final int WARM_UP_SECONDS_MAX = 900;
 
@@ -59,7 +66,7 @@ public record BenchOptions(Map<String, String> variables) {
     public boolean isStandard() {
         return Stream.of("WARM_UP", "RECORDS", "WINDOW", "RATES", "MODE", "MODES", "PROFILE", "BASELINE", "CANDIDATE")
                         .noneMatch(this::has)
-                && systems().size() == BenchmarkedSystem.values().length
+                && systems().size() == SYSTEMS.size()
                 && number("SCALE", 100) == 100;
     }
 
@@ -77,6 +84,7 @@ public record BenchOptions(Map<String, String> variables) {
                 .filter(each -> names.matcher(each.name()).find())
                 .map(each -> each.only(systems().toArray(BenchmarkedSystem[]::new))
                         .withRounds(number("RUNS", isSmoke ? 1 : each.rounds())))
+                .map(each -> has("BASELINE") ? each.withBaselineSdk() : each)
                 .map(each -> staysCold ? each.withoutWarmUp() : each)
                 .filter(each -> !each.contenders().isEmpty())
                 .toList();
@@ -90,7 +98,7 @@ public record BenchOptions(Map<String, String> variables) {
     private Set<BenchmarkedSystem> systems() {
         return words("SYSTEMS", text("KAFKA_PEER", "").equals("none") ? "Lograft SDK" : "Kafka Kafka+fsync Lograft SDK")
                 .stream()
-                .map(word -> Stream.of(BenchmarkedSystem.values())
+                .map(word -> SYSTEMS.stream()
                         .filter(contender -> contender.shortName.equals(word))
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException(

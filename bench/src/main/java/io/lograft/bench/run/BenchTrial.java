@@ -92,7 +92,7 @@ public final class BenchTrial {
     }
 
     public LograftBenchCluster lograft() throws Exception {
-        return (LograftBenchCluster) clusters.of(BenchmarkedSystem.SDK);
+        return (LograftBenchCluster) clusters.of(contender.usesSdk() ? contender : BenchmarkedSystem.SDK);
     }
 
     public BenchCluster kafka() throws Exception {
@@ -108,7 +108,7 @@ public final class BenchTrial {
 
     public BenchClientAdapter driver() throws Exception {
         if (driver == null) {
-            driver = closeAtEnd(contender == BenchmarkedSystem.SDK ? sdk() : kafkaClient());
+            driver = closeAtEnd(contender.usesSdk() ? sdk() : kafkaClient());
         }
         return driver;
     }

@@ -10,7 +10,10 @@ public enum BenchmarkedSystem {
     KAFKA("Kafka", BenchSample.KAFKA),
     KAFKA_FSYNC("Kafka+fsync", BenchSample.KAFKA_FSYNC),
     KAFKA_CLIENT("Lograft", BenchSample.KAFKA_CLIENT),
-    SDK("SDK", BenchSample.SDK);
+    SDK("SDK", BenchSample.SDK),
+
+    /** The brokers of {@code BASELINE}, which stand in the place of Kafka's, with this checkout's SDK. */
+    BASELINE_SDK("baseline+SDK", BenchSample.BASELINE_SDK);
 
     /** Its name in the variable {@code SYSTEMS}. */
     final String shortName;
@@ -23,6 +26,10 @@ public enum BenchmarkedSystem {
     }
 
     public boolean hasKafkaBrokers() {
-        return this == KAFKA || this == KAFKA_FSYNC;
+        return this == KAFKA || this == KAFKA_FSYNC || this == BASELINE_SDK;
+    }
+
+    boolean usesSdk() {
+        return this == SDK || this == BASELINE_SDK;
     }
 }

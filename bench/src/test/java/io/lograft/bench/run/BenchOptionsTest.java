@@ -22,6 +22,18 @@ final class BenchOptionsTest {
     }
 
     @Test
+    void aBaselineIsMeasuredWithBothClients() {
+        BenchOptions options = new BenchOptions(Map.of("CASES", "lz4", "BASELINE", "../older"));
+
+        assertThat(select(options).getFirst().contenders())
+                .containsExactly(
+                        BenchmarkedSystem.KAFKA,
+                        BenchmarkedSystem.KAFKA_CLIENT,
+                        BenchmarkedSystem.SDK,
+                        BenchmarkedSystem.BASELINE_SDK);
+    }
+
+    @Test
     void aSmokeRunDoesNotWriteTheManual() {
         assertThat(new BenchOptions(Map.of("RUNS", "5")).isFullRun()).isTrue();
         assertThat(new BenchOptions(Map.of("SCALE", "5")).isFullRun()).isFalse();
