@@ -4,8 +4,11 @@ import io.lograft.broker.invariant.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -16,6 +19,9 @@ import java.util.function.Consumer;
  *
  * <p>Tasks must not block on network, fsync or another loop. A task that throws means that one of our invariants is
  * broken: the loop gives the throwable to the fatal handler, which is expected to end the process, and stops.
+ *
+ * <p>Those tasks are plain {@code Runnable}s. A procedure that waits for several things in a row is a {@link Task}. Only a loop that carries neither records nor
+ * heartbeats may {@linkplain #allowTasks allow} those.
  */
 public final class EventLoop implements Executor, AutoCloseable {
     private static final long IDLE_WAIT_MS = 1_000;
@@ -48,6 +54,12 @@ public final class EventLoop implements Executor, AutoCloseable {
     private long busySinceMs;
     /** Cancelled timers are purged at this queue length, because clients control how far in the future some are due. */
     private int sweepAtCount = SWEEP_COUNT_MIN;
+
+    private boolean allowsTasks;
+    private boolean areTasksStopped;
+
+    /** The tasks that have begun and not ended. */
+    private final Set<Task> begunTasks = new LinkedHashSet<>();
 
     /**
      * Starts the loop.
@@ -109,9 +121,33 @@ public final class EventLoop implements Executor, AutoCloseable {
         return clock;
     }
 
-    /** Returns whether the caller runs on the loop's thread. */
+    /** Returns whether the caller runs on the loop's thread, or is one of its {@link Task}s. */
     public boolean isInLoop() {
-        return Thread.currentThread() == thread;
+        return Thread.currentThread() == thread || (allowsTasks && Task.isRunningOn(this));
+    }
+
+    /** Lets {@link Task}s run on this new loop, which then waits while one of them runs. Returns this loop. */
+    public EventLoop allowTasks() {
+        allowsTasks = true;
+        return this;
+    }
+
+    boolean allowsTasks() {
+        return allowsTasks;
+    }
+
+    /** Returns false if the loop has ended, so that the task must not begin. */
+    boolean register(Task task) {
+        return !areTasksStopped && begunTasks.add(task);
+    }
+
+    void unregister(Task task) {
+        begunTasks.remove(task);
+    }
+
+    private void stopTasks() {
+        areTasksStopped = true;
+        List.copyOf(begunTasks).forEach(Task::stop);
     }
 
     /** Sends new work from outside; false when the mailbox is full or the loop is closed. Any thread. */
@@ -188,6 +224,13 @@ public final class EventLoop implements Executor, AutoCloseable {
         return timer;
     }
 
+    /** Returns a future that completes on the loop after at least this time. Any thread. */
+    public CompletableFuture<Void> delay(long ms) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        schedule(ms, () -> over.complete(null));
+        return over;
+    }
+
     /** Runs a task again and again, {@code periodMs} after its last end. Any thread. */
     public Timer scheduleEvery(long periodMs, Runnable task) {
         Timer timer = new Timer(clock.nowMs() + periodMs, task);
@@ -228,6 +271,8 @@ public final class EventLoop implements Executor, AutoCloseable {
         } catch (Throwable broken) {
             mailbox.close();
             fatalHandler.accept(broken);
+        } finally {
+            stopTasks();
         }
     }
 
@@ -260,9 +305,16 @@ public final class EventLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** Runs the waiting tasks and ends the thread. Waits up to five seconds for that, unless called on the loop. */
+    /**
+     * Runs the work in the mailbox, stops the {@link Task}s that wait, and ends the thread. Waits up to five seconds
+     * for that, unless called on the loop.
+     */
     @Override
     public void close() {
+        if (allowsTasks && ownThread == null) {
+            Executor betweenTasks = isInLoop() ? this : Runnable::run;
+            betweenTasks.execute(this::stopTasks);
+        }
         mailbox.close();
         if (ownThread == null || isInLoop()) {
             return;

@@ -9,6 +9,11 @@ import java.util.concurrent.Executor;
 public interface ThreadSource {
     EventLoop loop(String name, Clock clock);
 
+    /** Returns a loop for {@link Task}s. It must carry neither records nor heartbeats. */
+    default EventLoop taskLoop(String name, Clock clock) {
+        return loop(name, clock).allowTasks();
+    }
+
     default EventLoopGroup loops(String name, int count, Clock clock) {
         return new EventLoopGroup(name, count, numbered -> loop(numbered, clock));
     }

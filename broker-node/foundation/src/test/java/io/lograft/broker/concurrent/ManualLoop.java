@@ -2,7 +2,8 @@ package io.lograft.broker.concurrent;
 
 /** A loop that runs on the test's thread, and whose time passes when the test says so. */
 public final class ManualLoop implements Clock {
-    private final EventLoop loop = EventLoop.withoutThread("manual", this, () -> {});
+    private final EventLoop loop =
+            EventLoop.withoutThread("manual", this, () -> {}).allowTasks();
     private long nowMs;
 
     public EventLoop loop() {

@@ -47,6 +47,13 @@ public final class SimThreads implements ThreadSource {
     }
 
     @Override
+    public EventLoop taskLoop(String name, Clock clock) {
+        EventLoop loop = loop(name, clock).allowTasks();
+        world.closeAtEnd(loop);
+        return loop;
+    }
+
+    @Override
     public Executor workers(String name, int count) {
         // A storage thread has its directory behind its name.
         return count == 1 ? new Worker(name.split(" ", 2)[0]) : task -> soon(name, task);

@@ -1,7 +1,10 @@
 package io.lograft.broker.sim.world;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -20,6 +23,7 @@ public final class SimWorld {
 
     private final PriorityQueue<Scheduled> queue = new PriorityQueue<>();
     private final ArrayDeque<String> trace = new ArrayDeque<>();
+    private final List<EventLoop> taskLoops = new ArrayList<>();
     private final boolean traced;
     private final Random random;
     private long nowMs;
@@ -73,6 +77,16 @@ public final class SimWorld {
             next.action.run();
         }
         nowMs = timeMs;
+    }
+
+    void closeAtEnd(EventLoop taskLoop) {
+        taskLoops.add(taskLoop);
+    }
+
+    /** Ends the threads of the tasks that still wait, which would keep the whole world in memory. */
+    public void end() {
+        taskLoops.forEach(EventLoop::close);
+        taskLoops.clear();
     }
 
     // ---- chance

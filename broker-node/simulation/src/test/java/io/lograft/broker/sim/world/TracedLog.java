@@ -14,35 +14,48 @@ import org.slf4j.helpers.MessageFormatter;
 
 /** Puts the log lines of simulated brokers into their world's trace instead of the console. */
 public final class TracedLog extends TurboFilter {
-    private static final ScopedValue<SimWorld> WORLD = ScopedValue.newInstance();
-    private static final ScopedValue<List<String>> WARNINGS = ScopedValue.newInstance();
+    // The threads of tasks inherit both.
+    private static final ThreadLocal<SimWorld> WORLD = new InheritableThreadLocal<>();
+    private static final ThreadLocal<List<String>> WARNINGS = new InheritableThreadLocal<>();
 
     static {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new TracedLog());
     }
 
+    /** Traces a whole run, and then ends its world. */
     public static <T> T during(SimWorld world, Supplier<T> run) {
-        return ScopedValue.where(WORLD, world).call(run::get);
+        WORLD.set(world);
+        try {
+            return run.get();
+        } finally {
+            world.end();
+            WORLD.remove();
+        }
     }
 
     /** Returns the warnings and errors that simulated brokers log during the run, each with its level in front. */
     public static List<String> warningsOf(Runnable run) {
         List<String> lines = new ArrayList<>();
-        ScopedValue.where(WARNINGS, lines).run(run);
+        WARNINGS.set(lines);
+        try {
+            run.run();
+        } finally {
+            WARNINGS.remove();
+        }
         return lines;
     }
 
     @Override
     public FilterReply decide(
             Marker marker, Logger logger, Level level, String format, Object[] values, Throwable cause) {
-        if (!WORLD.isBound()) {
+        if (WORLD.get() == null) {
             return FilterReply.NEUTRAL;
         }
         if (format == null) {
             // A logger is only asked whether its level is enabled.
             return FilterReply.DENY;
         }
-        if (WARNINGS.isBound() && level.isGreaterOrEqual(Level.WARN)) {
+        if (WARNINGS.get() != null && level.isGreaterOrEqual(Level.WARN)) {
             WARNINGS.get().add(level + " " + MessageFormatter.basicArrayFormat(format, values));
         }
         WORLD.get().trace(() -> level + " " + MessageFormatter.basicArrayFormat(format, values));
