@@ -56,9 +56,8 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
             return CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()));
         }
         BackupObjectKeys.Version newest = versions.getLast();
-        AsyncObjectStore.Decoder<T> decoder = bytes -> format.decode(newest.key(), bytes);
         return store.get(newest.key())
-                .thenCompose(decoder::decodeToFuture)
+                .thenApply(bytes -> format.decode(newest.key(), bytes))
                 .thenApply(content -> new NewestBackup<>(Optional.of(content), newest.timeMs(), List.<String>of()))
                 .exceptionallyCompose(failure -> ObjectStoreException.isLoss(failure)
                         ? newestReadable(store, versions.subList(0, versions.size() - 1), format)

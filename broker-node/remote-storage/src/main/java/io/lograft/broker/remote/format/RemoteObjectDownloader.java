@@ -217,6 +217,6 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
 
     private static <T> CompletableFuture<T> decoded(
             CompletableFuture<byte[]> bytes, AsyncObjectStore.Decoder<T> decoder) {
-        return bytes.thenCompose(decoder::decodeToFuture);
+        return bytes.thenApply(decoder::decode);
     }
 }

@@ -13,14 +13,6 @@ public interface AsyncObjectStore {
     /** Decodes downloaded bytes, or reports them as damaged. */
     interface Decoder<T> {
         T decode(byte[] bytes) throws ObjectStoreException;
-
-        default CompletableFuture<T> decodeToFuture(byte[] bytes) {
-            try {
-                return CompletableFuture.completedFuture(decode(bytes));
-            } catch (ObjectStoreException damaged) {
-                return CompletableFuture.failedFuture(damaged);
-            }
-        }
     }
 
     CompletableFuture<Void> put(String key, List<ByteBuffer> parts);

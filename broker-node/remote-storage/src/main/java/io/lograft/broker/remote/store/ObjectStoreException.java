@@ -4,10 +4,10 @@ import io.lograft.model.FutureErrors;
 
 /**
  * Signals that the object store is unavailable, or that an object is missing or damaged. It is not an
- * {@code IOException}, which would be blamed on the local disk. The message is one line that names the object or the
- * setting.
+ * {@code IOException}, which would be blamed on the local disk. It is unchecked, so that a task can catch it where it
+ * awaits a request. The message is one line that names the object or the setting.
  */
-public final class ObjectStoreException extends Exception {
+public final class ObjectStoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** What went wrong. */
