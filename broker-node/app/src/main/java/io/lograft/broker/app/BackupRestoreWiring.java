@@ -130,14 +130,13 @@ record BackupRestoreWiring(
 
     BindableService service() {
         RemoteStorageConfig config = parts.config().remote();
-        EventLoop loop = remote.loop();
+        EventLoop loop = threads.taskLoop("restore-tasks", remote.loop().clock());
         Executor work = threads.workers("restore", RestoreBucketLister.THREAD_COUNT);
         RestoreContext context = new RestoreContext(
                 parts.session()::image,
                 parts.session()::submit,
-                RestoreBucketLister.retrying(remote.callsOn(work), RestoreContext.pauses(loop, work)),
+                RestoreBucketLister.retrying(remote.callsOn(work), loop::delay),
                 loop,
-                work,
                 new SecureRandom()::nextLong);
         ClusterRestore cluster = new ClusterRestore(
                 context,

@@ -104,7 +104,8 @@ public final class Task {
     public static <I, T> List<T> each(List<I> items, int concurrency, Function<I, T> work) {
         EventLoop loop = current().loop;
         List<T> results = new ArrayList<>(Collections.nCopies(items.size(), null));
-        Queue<Integer> left = IntStream.range(0, items.size()).boxed().collect(Collectors.toCollection(ArrayDeque::new));
+        Queue<Integer> left =
+                IntStream.range(0, items.size()).boxed().collect(Collectors.toCollection(ArrayDeque::new));
         Supplier<Void> worker = () -> {
             try {
                 for (Integer index = left.poll(); index != null; index = left.poll()) {
@@ -125,6 +126,11 @@ public final class Task {
         }
         await(Futures.all(workers));
         return results;
+    }
+
+    /** Returns a queue on the loop of the calling task, for parts of its work that run side by side or take turns. */
+    public static TaskQueue queue(int runningMax) {
+        return new TaskQueue(current().loop, runningMax);
     }
 
     /** Runs a procedure up to its first wait. It must be called on the loop. */

@@ -148,7 +148,8 @@ public final class TieredBroker implements Clock {
     /** By how much the time of day is wrong. */
     public long clockAheadMs;
 
-    private final EventLoop loop = EventLoop.withoutThread("all", this, () -> hasWork(true));
+    private final EventLoop loop =
+            EventLoop.withoutThread("all", this, () -> hasWork(true)).allowTasks();
     private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private final ObjectStore front;
     private final RemoteLogScheduler logs;

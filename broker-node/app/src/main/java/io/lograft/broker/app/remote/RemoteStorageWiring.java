@@ -74,7 +74,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
                                 () -> BucketLeaseKey.prefix(session.image().clusterId()))
                         : opened,
                 member.clocks()::wallMs);
-        loop = threads.loop("remote", member.clocks());
+        loop = threads.taskLoop("remote", member.clocks());
         tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
         AsyncObjectStore uploads = unguardedCallsOn(threads.workers("upload", uploadsMax + OTHER_UPLOAD_THREADS));
         lease = new BucketLease(
@@ -104,14 +104,14 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 .account(MemoryBudgetCategory.REMOTE_MANIFESTS)
                 .count(() -> logs.manifestEntryCount() * MemoryPlan.MANIFEST_ENTRY_BYTES);
         downloadThrottle = new RemoteTransferRateLimiter(config.remote().downloadBytesPerSecond());
-        // Readers have threads of their own, so that neither they nor uploads can starve the other.
+        // Readers have threads and a loop of their own, so that neither they nor uploads can hold the other up.
         reads = new RemoteLogReader(
                 new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
                 new RemoteLogReader.Sizes(
                         memory.bytes(MemoryBudgetCategory.REMOTE_CACHE),
                         memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES)),
                 downloadThrottle,
-                loop,
+                threads.networkLoops("remote-read", 1, member.clocks()).loopFor(0),
                 logs::reportLostObject);
         member.repairs().readBucketBy(reads.repairs()::read);
         register(metrics);

@@ -85,12 +85,15 @@ final class RestoreServiceApiTest {
                 AccessRule.allow("alice", Operation.DELETE, deletable));
         FakeCall<RestoreTopicResponse> call = new FakeCall<>();
 
-        try (EventLoop loop = EventLoop.withoutThread("restore", access, () -> {})) {
-            var context = new RestoreContext(metadata::image, metadata::submit, null, loop, Runnable::run, () -> 0);
+        try (EventLoop loop =
+                EventLoop.withoutThread("restore", access, () -> {}).allowTasks()) {
+            var context = new RestoreContext(metadata::image, metadata::submit, null, loop, () -> 0);
             var api = new RestoreServiceApi(new TopicRestore(context), null, null, null);
             var request = RestoreTopicRequest.newBuilder().setName("orders").build();
             GrpcCallerContext.with(Context.current(), access.caller("alice", ""))
                     .run(() -> api.restoreTopic(request, call));
+            // One batch finds the deleted topic, and restores it.
+            loop.runBatch();
         }
 
         assertThat(metadata.image().topic("orders").orElseThrow().id()).isEqualTo(isExchanged ? DELETED : HOLDER);

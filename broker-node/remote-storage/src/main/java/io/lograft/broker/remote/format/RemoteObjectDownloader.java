@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.format;
 
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -204,6 +205,11 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
                 .exceptionallyCompose(failure -> ObjectStoreException.isLoss(failure)
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Waits in a task for a download. The result is empty if the object is missing or damaged. */
+    public static <T> Optional<T> awaitUnlessLost(CompletableFuture<T> download) {
+        return Task.await(unlessLost(download));
     }
 
     /** The producers at the end of an object. */

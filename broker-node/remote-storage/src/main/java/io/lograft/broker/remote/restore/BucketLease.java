@@ -1,9 +1,12 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -15,15 +18,14 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
-import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -43,13 +45,16 @@ import org.slf4j.LoggerFactory;
  *       {@code remote.storage.delete.delay.ms}.
  * </ul>
  *
- * <p>Thread-safe.
+ * <p>Owned by: the loop that it is given. Any thread may use a guarded store.
  */
 public final class BucketLease {
     private static final Logger LOG = LoggerFactory.getLogger(BucketLease.class);
 
     /** A lease outlasts so many intervals, for a store that is down or a clock that is wrong. */
     private static final int INTERVALS = 10;
+
+    /** The checks that one guarded store runs at a time. */
+    private static final int CHECKS_MAX = 4;
 
     private static final long TICK_MS = 1_000;
     private static final long INTERVAL_MS_MAX = 60_000;
@@ -77,7 +82,7 @@ public final class BucketLease {
         }
     }
 
-    private final Map<BrokerId, FirstListing> firstListings = new ConcurrentHashMap<>();
+    private final Map<BrokerId, FirstListing> firstListings = new HashMap<>();
 
     /** Until then this broker counts as having no twin. It is the least value until a listing has shown that. */
     private volatile long aloneUntilMs = Long.MIN_VALUE;
@@ -100,7 +105,7 @@ public final class BucketLease {
         return new Renewal(unguarded);
     }
 
-    private CompletableFuture<RunResult> renew(AsyncObjectStore store, ClusterImage image, BrokerImage own) {
+    private RunResult renew(AsyncObjectStore store, ClusterImage image, BrokerImage own) {
         BucketLeaseKey lease = new BucketLeaseKey(
                 image.clusterId(),
                 clock().wallMs() + INTERVALS * intervalMs,
@@ -109,44 +114,41 @@ public final class BucketLease {
                 own.incarnation().toString(),
                 image.remote().origin().map(MetadataRecord.OriginRecord::source).orElse(""));
 
-        return ownLeases(store)
-                .thenCompose(former -> guard(store)
-                        .put(lease.key(), List.of(ByteBuffer.allocate(1)))
-                        .thenApply(stored -> former.stream()
-                                .filter(one -> !one.equals(lease) && !isOfRunningTwin(one))
-                                .map(BucketLeaseKey::key)
-                                .limit(ObjectStore.KEYS_MAX)
-                                .toList()))
-                .thenCompose(spent -> spent.isEmpty() ? CompletableFuture.completedFuture(null) : store.delete(spent))
-                .handle((done, failure) -> {
-                    if (failure != null) {
-                        LOG.warn(
-                                "cannot renew this cluster's lease in remote storage: {}",
-                                FutureErrors.unwrap(failure).getMessage());
-                    }
-                    return failure == null ? RunResult.DONE : RunResult.UNFINISHED;
-                });
+        try {
+            List<BucketLeaseKey> former = ownLeases(store);
+            await(guard(store).put(lease.key(), List.of(ByteBuffer.allocate(1))));
+            List<String> spent = former.stream()
+                    .filter(one -> !one.equals(lease) && !isOfRunningTwin(one))
+                    .map(BucketLeaseKey::key)
+                    .limit(ObjectStore.KEYS_MAX)
+                    .toList();
+            if (!spent.isEmpty()) {
+                await(store.delete(spent));
+            }
+            return RunResult.DONE;
+        } catch (ObjectStoreException failure) {
+            LOG.warn("cannot renew this cluster's lease in remote storage: {}", failure.getMessage());
+            return RunResult.UNFINISHED;
+        }
     }
 
     public AsyncObjectStore guard(AsyncObjectStore store) {
         return new Guarded(store);
     }
 
-    private static CompletableFuture<List<BucketLeaseKey>> leasesOf(AsyncObjectStore store, String clusterId) {
-        return store.listAll(BucketLeaseKey.prefix(clusterId))
-                .thenApply(keys -> keys.stream()
-                        .flatMap(one -> BucketLeaseKey.parse(one.key()).stream())
-                        .toList());
+    private static List<BucketLeaseKey> leasesOf(AsyncObjectStore store, String clusterId) {
+        return await(store.listAll(BucketLeaseKey.prefix(clusterId))).stream()
+                .flatMap(one -> BucketLeaseKey.parse(one.key()).stream())
+                .toList();
     }
 
-    private CompletableFuture<List<BucketLeaseKey>> ownLeases(AsyncObjectStore store) {
+    private List<BucketLeaseKey> ownLeases(AsyncObjectStore store) {
         ClusterImage before = metadata.get();
-        return leasesOf(store, before.clusterId()).thenApply(leases -> {
-            for (BrokerImage broker : before.brokers().values()) {
-                firstListings.merge(broker.id(), new FirstListing(broker, leases), FirstListing::orNewer);
-            }
-            return leases;
-        });
+        List<BucketLeaseKey> leases = leasesOf(store, before.clusterId());
+        for (BrokerImage broker : before.brokers().values()) {
+            firstListings.merge(broker.id(), new FirstListing(broker, leases), FirstListing::orNewer);
+        }
+        return leases;
     }
 
     private boolean isOfRunningTwin(BucketLeaseKey lease) {
@@ -158,39 +160,35 @@ public final class BucketLease {
         return lease.untilMs() > clock().wallMs() && (lease.isFromClusterCopy(metadata.get()) || isRenewed);
     }
 
-    private CompletableFuture<Void> requireNoTwin(AsyncObjectStore store) {
-        if (clock().nowMs() < aloneUntilMs) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return ownLeases(store).thenCompose(this::requireNoTwinAmong);
+    private boolean isKnownAlone() {
+        return clock().nowMs() < aloneUntilMs;
     }
 
-    private CompletableFuture<Void> requireNoTwinAmong(List<BucketLeaseKey> leases) {
-        return refuseFor(
-                        leases.stream().filter(this::isOfRunningTwin),
-                        "another cluster with this id uses remote storage; stop the copy, or give it another remote.storage.url")
-                .thenRun(() -> aloneUntilMs = clock().nowMs() + intervalMs);
+    private void requireNoTwinAmong(List<BucketLeaseKey> leases) {
+        refuseFor(
+                leases.stream().filter(this::isOfRunningTwin),
+                "another cluster with this id uses remote storage; stop the copy, or give it another remote.storage.url");
+        aloneUntilMs = clock().nowMs() + intervalMs;
     }
 
-    private CompletableFuture<Void> requireNoReader(AsyncObjectStore store, List<String> keys) {
+    /** Returns the other clusters that these keys belong to. */
+    private Set<String> foreignOwners(List<String> keys) {
+        Set<String> owners = new TreeSet<>();
+        keys.forEach(key -> owners.add(key.split("/", 2)[0]));
+        owners.remove(metadata.get().clusterId());
+        return owners;
+    }
+
+    private void requireNoReader(AsyncObjectStore store, Set<String> owners) {
         String own = metadata.get().clusterId();
-        Set<String> readers = new TreeSet<>();
-        keys.forEach(key -> readers.add(key.split("/", 2)[0]));
-        readers.remove(own);
-        if (readers.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return new RestoreBucketLister(store)
-                .directories()
-                .thenCompose(clusters -> AsyncLoops.each(clusters, 1, cluster -> leasesOf(store, cluster)))
-                .thenApply(all -> all.stream()
-                        .flatMap(List::stream)
+        List<BucketLeaseKey> leases = new RestoreBucketLister(store)
+                .directories().stream()
+                        .flatMap(cluster -> leasesOf(store, cluster).stream())
                         .filter(lease -> !lease.clusterId().equals(own))
-                        .toList())
-                .thenCompose(leases -> refuseFor(
-                        withDescendants(readers, leases)
-                                .filter(lease -> clock().wallMs() - lease.untilMs() < deleteDelayMs),
-                        "a cluster that needs these objects has run within remote.storage.delete.delay.ms"));
+                        .toList();
+        refuseFor(
+                withDescendants(owners, leases).filter(lease -> clock().wallMs() - lease.untilMs() < deleteDelayMs),
+                "a cluster that needs these objects has run within remote.storage.delete.delay.ms");
     }
 
     /** The leases of these clusters, and of all that go back to one of them. */
@@ -204,11 +202,11 @@ public final class BucketLease {
                 : withDescendants(more, leases);
     }
 
-    private static CompletableFuture<Void> refuseFor(Stream<BucketLeaseKey> leases, String why) {
-        return leases.findFirst()
-                .map(lease -> CompletableFuture.<Void>failedFuture(new ObjectStoreException(
-                        ObjectStoreException.Kind.UNAVAILABLE, why + ". Its lease is " + lease.key())))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    private static void refuseFor(Stream<BucketLeaseKey> leases, String why) {
+        leases.findFirst().ifPresent(lease -> {
+            throw new ObjectStoreException(
+                    ObjectStoreException.Kind.UNAVAILABLE, why + ". Its lease is " + lease.key());
+        });
     }
 
     private Clock clock() {
@@ -216,6 +214,7 @@ public final class BucketLease {
     }
 
     private final class Renewal implements ClusterTask {
+        private final TaskQueue runs = new TaskQueue(loop, 1);
         private final AsyncObjectStore store;
 
         Renewal(AsyncObjectStore store) {
@@ -243,12 +242,13 @@ public final class BucketLease {
             BrokerRef self = registration.get();
             return image.broker(self.id())
                     .filter(registered -> registered.epoch() == self.epoch())
-                    .map(registered -> renew(store, image, registered))
+                    .map(registered -> runs.supply(() -> renew(store, image, registered)))
                     .orElseGet(() -> CompletableFuture.completedFuture(RunResult.IDLE));
         }
     }
 
     private final class Guarded implements AsyncObjectStore {
+        private final TaskQueue checks = new TaskQueue(loop, CHECKS_MAX);
         private final AsyncObjectStore store;
 
         Guarded(AsyncObjectStore store) {
@@ -257,23 +257,37 @@ public final class BucketLease {
 
         @Override
         public CompletableFuture<Void> put(String key, List<ByteBuffer> parts) {
-            if (aloneUntilMs > Long.MIN_VALUE) {
-                return store.put(key, parts);
+            return aloneUntilMs > Long.MIN_VALUE
+                    ? store.put(key, parts)
+                    : checks.run(this::checkFirstWrite).thenCompose(allowed -> store.put(key, parts));
+        }
+
+        private void checkFirstWrite() {
+            List<BucketLeaseKey> leases;
+            try {
+                leases = ownLeases(store);
+            } catch (ObjectStoreException unlisted) {
+                // A write destroys nothing, so it is tried. Its own failure then tells what is wrong.
+                return;
             }
-            // A write destroys nothing, so it is tried if the listing fails. Its own failure then tells what is wrong.
-            return ownLeases(store)
-                    .handle((leases, failure) -> failure == null
-                            ? requireNoTwinAmong(leases)
-                            : CompletableFuture.<Void>completedFuture(null))
-                    .thenCompose(check -> check)
-                    .thenCompose(alone -> store.put(key, parts));
+            requireNoTwinAmong(leases);
         }
 
         @Override
         public CompletableFuture<Void> delete(List<String> keys) {
-            return requireNoTwin(store)
-                    .thenCompose(alone -> requireNoReader(store, keys))
-                    .thenCompose(unread -> store.delete(keys));
+            Set<String> owners = foreignOwners(keys);
+            return isKnownAlone() && owners.isEmpty()
+                    ? store.delete(keys)
+                    : checks.run(() -> checkDeletion(owners)).thenCompose(allowed -> store.delete(keys));
+        }
+
+        private void checkDeletion(Set<String> foreignOwners) {
+            if (!isKnownAlone()) {
+                requireNoTwinAmong(ownLeases(store));
+            }
+            if (!foreignOwners.isEmpty()) {
+                requireNoReader(store, foreignOwners);
+            }
         }
 
         @Override

@@ -1,9 +1,10 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
 
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
@@ -20,12 +21,10 @@ import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
-import io.lograft.wire.RemoteError;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Restores backed-up group and queue offsets by sending them to their coordinators on any broker, with retries. */
@@ -38,15 +37,17 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
     private static final long RETRY_TIMEOUT_MS = 120_000;
 
     @Override
-    public CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> offsets) {
+    public void commit(String group, List<BackedUpGroupOffset> offsets) {
         FetchOffsetsRequest fetch =
                 FetchOffsetsRequest.newBuilder().setGroupId(group).build();
-        return withRetries(() -> callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), fetch)
-                .thenCompose(present -> commitMissing(group, offsets, present.getOffsetsList())));
+        withRetries(() -> commitMissing(
+                group,
+                offsets,
+                callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), fetch)
+                        .getOffsetsList()));
     }
 
-    private CompletableFuture<Void> commitMissing(
-            String group, List<BackedUpGroupOffset> offsets, List<CommittedOffset> has) {
+    private void commitMissing(String group, List<BackedUpGroupOffset> offsets, List<CommittedOffset> has) {
         Set<PartitionId> present = has.stream()
                 .map(offset -> new PartitionId(WireBytes.topicId(offset.getTopicId()), offset.getPartition()))
                 .collect(Collectors.toSet());
@@ -60,84 +61,71 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
                         .setOffset(saved.offset())
                         .setMetadata(saved.metadata()));
         if (commit.getOffsetsCount() == 0) {
-            return completedFuture(null);
+            return;
         }
-        return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
-                .thenAccept(response -> {
-                    for (CommittedOffset result : response.getResultsList()) {
-                        if (result.hasFailure()) {
-                            throw new RequestFailedException(ErrorCodes.read(result.getFailure()));
-                        }
-                    }
-                });
+        var response = callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build());
+        for (CommittedOffset result : response.getResultsList()) {
+            if (result.hasFailure()) {
+                throw new RequestFailedException(ErrorCodes.read(result.getFailure()));
+            }
+        }
     }
 
     @Override
-    public CompletableFuture<Void> start(String queue, List<BackedUpGroupOffset> offsets) {
+    public void start(String queue, List<BackedUpGroupOffset> offsets) {
         CreateQueueRequest create =
                 CreateQueueRequest.newBuilder().setQueue(queue).build();
-        return withRetries(() -> callCoordinator(queue, QueueServiceGrpc.getCreateQueueMethod(), create))
-                .thenCompose(
-                        created -> AsyncLoops.each(offsets, 1, saved -> withRetries(() -> setUnlessPresent(saved))))
-                .thenApply(all -> null);
+        withRetries(() -> callCoordinator(queue, QueueServiceGrpc.getCreateQueueMethod(), create));
+        for (BackedUpGroupOffset saved : offsets) {
+            withRetries(() -> setUnlessPresent(saved));
+        }
     }
 
-    private CompletableFuture<QueueAdminResult> setUnlessPresent(BackedUpGroupOffset saved) {
+    private void setUnlessPresent(BackedUpGroupOffset saved) {
         if (!saved.isStart()) {
             DeadLetterPosition next =
                     new DeadLetterPosition(saved.deadLetterEpoch().getAsInt(), saved.offset());
-            return accepted(local.queues().restoreRedrive(saved.group(), saved.partition(), next));
+            awaitAccepted(local.queues().restoreRedrive(saved.group(), saved.partition(), next));
+        } else if (!command(saved, new QueuePartitionAdminOperation.Describe())
+                .status()
+                .isStarted()) {
+            command(saved, new QueuePartitionAdminOperation.Reset(saved.unfinished()));
         }
-        return command(saved, new QueuePartitionAdminOperation.Describe())
-                .thenCompose(present -> present.status().isStarted()
-                        ? completedFuture(present)
-                        : command(saved, new QueuePartitionAdminOperation.Reset(saved.unfinished())));
     }
 
-    private CompletableFuture<QueueAdminResult> command(
-            BackedUpGroupOffset saved, QueuePartitionAdminOperation command) {
-        return accepted(local.queues().command(saved.group(), saved.partition(), command));
+    private QueueAdminResult command(BackedUpGroupOffset saved, QueuePartitionAdminOperation command) {
+        return awaitAccepted(local.queues().command(saved.group(), saved.partition(), command));
     }
 
-    private CompletableFuture<QueueAdminResult> accepted(CompletableFuture<QueueAdminResult> response) {
-        return response.thenApplyAsync(
-                report -> {
-                    if (report.error() != ErrorCode.NONE) {
-                        throw new RequestFailedException(report.error(), report.message());
-                    }
-                    return report;
-                },
-                context.work());
-    }
-
-    private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
-        return local.groups()
-                .find(group)
-                .thenComposeAsync(
-                        coordinator -> peers.callAsBroker(coordinator, method, request, CALL_MS)
-                                .handleAsync(CoordinatorOffsetRestorer::unlessFailed, context.work()),
-                        context.work());
-    }
-
-    private static <R> R unlessFailed(R response, Throwable failure) {
-        if (failure != null) {
-            RemoteError error = GrpcErrors.of(failure);
-            throw new RequestFailedException(error.failure());
+    private static QueueAdminResult awaitAccepted(CompletableFuture<QueueAdminResult> response) {
+        QueueAdminResult report = await(response);
+        if (report.error() != ErrorCode.NONE) {
+            throw new RequestFailedException(report.error(), report.message());
         }
-        return response;
+        return report;
     }
 
-    private CompletableFuture<Void> withRetries(Supplier<CompletableFuture<?>> attempt) {
+    private <Q, R> R callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
+        var coordinator = await(local.groups().find(group));
+        try {
+            return await(peers.callAsBroker(coordinator, method, request, CALL_MS));
+        } catch (RuntimeException failure) {
+            throw new RequestFailedException(GrpcErrors.of(failure).failure());
+        }
+    }
+
+    private void withRetries(Runnable attempt) {
         long deadlineMs = context.clock().nowMs() + RETRY_TIMEOUT_MS;
-        return AsyncLoops.repeat(() -> attempt.get().thenApply(done -> false).exceptionallyCompose(failure -> {
-            boolean isTransient = RestoreFailures.of(failure)
-                    .filter(refused -> refused.code().isRetriable())
-                    .isPresent();
-            return isTransient && context.clock().nowMs() < deadlineMs
-                    ? RestoreContext.pauses(context.loop(), context.work())
-                            .apply(RETRY_BACKOFF_MS)
-                            .thenApply(over -> true)
-                    : CompletableFuture.failedFuture(failure);
-        }));
+        while (true) {
+            try {
+                attempt.run();
+                return;
+            } catch (RequestFailedException refused) {
+                if (!refused.code().isRetriable() || context.clock().nowMs() >= deadlineMs) {
+                    throw refused;
+                }
+                Task.sleep(RETRY_BACKOFF_MS);
+            }
+        }
     }
 }

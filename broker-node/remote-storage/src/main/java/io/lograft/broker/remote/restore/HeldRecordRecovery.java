@@ -1,7 +1,8 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
 
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RestorePoint;
@@ -12,7 +13,6 @@ import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -22,20 +22,15 @@ import java.util.stream.IntStream;
 record HeldRecordRecovery(RestoreBucketLister bucket, Optional<RestorePoint> point) {
 
     /** Returns the partitions with the starts that they are restored with. */
-    CompletableFuture<List<Found>> applyToAll(List<Found> found) {
-        return AsyncLoops.each(
+    List<Found> applyToAll(List<Found> found) {
+        return Task.each(
                 found,
                 RestoreBucketLister.CONCURRENCY,
                 one -> one.log()
                         .filter(log -> log.pointer().extent().startOffset() > startOf(log.id()))
-                        .map(log -> log.manifest(bucket)
-                                .thenCompose(this::applyTo)
-                                .thenApply(manifest -> new Found(
-                                        one.id(),
-                                        Optional.of(log.withExtentOf(manifest)),
-                                        one.notes(),
-                                        one.leavesRecords())))
-                        .orElseGet(() -> completedFuture(one)));
+                        .map(log -> log.withExtentOf(applyTo(log.manifest(bucket))))
+                        .map(longer -> new Found(one.id(), Optional.of(longer), one.notes(), one.leavesRecords()))
+                        .orElse(one));
     }
 
     private long startOf(PartitionId id) {
@@ -43,7 +38,7 @@ record HeldRecordRecovery(RestoreBucketLister bucket, Optional<RestorePoint> poi
     }
 
     /** Returns a manifest that holds nothing, and starts as near to the point's start as the objects allow. */
-    CompletableFuture<RemoteManifest> applyTo(RemoteManifest manifest) {
+    RemoteManifest applyTo(RemoteManifest manifest) {
         long start = manifest.extent().startOffset();
         long wanted =
                 Math.min(start, Math.max(startOf(manifest.id()), manifest.held().firstOffset(start)));
@@ -54,20 +49,17 @@ record HeldRecordRecovery(RestoreBucketLister bucket, Optional<RestorePoint> poi
         List<RemoteObject> needed = manifest.held().entries().reversed().stream()
                 .filter(entry -> entry.nextOffset() > wanted && entry.nextOffset() <= seam)
                 .toList();
-        return AsyncLoops.each(needed, RestoreBucketLister.PARTITION_REQUESTS_MAX, bucket.downloads()::isPresent)
-                .thenApply(isPresent -> {
-                    List<RemoteObject> entries = new ArrayList<>(manifest.entries());
-                    long first = seam;
-                    for (int i = 0;
-                            i < needed.size()
-                                    && isPresent.get(i)
-                                    && needed.get(i).nextOffset() == first;
-                            i++) {
-                        entries.addFirst(needed.get(i));
-                        first = needed.get(i).baseOffset();
-                    }
-                    return startingAt(Math.min(start, Math.max(wanted, first)), entries, manifest);
-                });
+        List<Boolean> isPresent = Task.each(
+                needed,
+                RestoreBucketLister.PARTITION_REQUESTS_MAX,
+                entry -> await(bucket.downloads().isPresent(entry)));
+        List<RemoteObject> entries = new ArrayList<>(manifest.entries());
+        long first = seam;
+        for (int i = 0; i < needed.size() && isPresent.get(i) && needed.get(i).nextOffset() == first; i++) {
+            entries.addFirst(needed.get(i));
+            first = needed.get(i).baseOffset();
+        }
+        return startingAt(Math.min(start, Math.max(wanted, first)), entries, manifest);
     }
 
     private static RemoteManifest startingAt(long start, List<RemoteObject> entries, RemoteManifest manifest) {

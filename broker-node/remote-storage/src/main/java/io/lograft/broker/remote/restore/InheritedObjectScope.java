@@ -1,12 +1,10 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Limits a {@link MissingObjectFinder} to one stretch of a restored partition, and there to the objects of former
@@ -58,20 +56,18 @@ final class InheritedObjectScope implements MissingObjectFinder.Scope {
     }
 
     @Override
-    public CompletableFuture<Set<Listed>> listingAround(RemoteObject object) {
+    public Set<Listed> listingAround(RemoteObject object) {
         String key = object.key();
-        if (key.compareTo(listedAfter) > 0 && key.compareTo(listedUpTo) <= 0) {
-            return completedFuture(listing);
-        }
-        String prefix = key.substring(0, key.lastIndexOf('/') + 1);
-        String afterKey = key.substring(0, key.length() - 1);
-        return bucket.store().list(prefix, afterKey).thenApply(keys -> {
+        if (key.compareTo(listedAfter) <= 0 || key.compareTo(listedUpTo) > 0) {
+            String prefix = key.substring(0, key.lastIndexOf('/') + 1);
+            String afterKey = key.substring(0, key.length() - 1);
+            List<Listed> keys = bucket.list(prefix, afterKey);
             listing = Set.copyOf(keys);
             listedAfter = afterKey;
             listedUpTo = keys.isEmpty()
                     ? RemoteObjectKeys.afterAll(prefix)
                     : keys.getLast().key();
-            return listing;
-        });
+        }
+        return listing;
     }
 }

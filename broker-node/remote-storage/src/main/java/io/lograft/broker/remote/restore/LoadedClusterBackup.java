@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.remote.backup.MetadataBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
@@ -8,14 +10,12 @@ import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupSet;
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -46,48 +46,26 @@ record LoadedClusterBackup(
     private record Owned<T>(String clusterId, NewestBackup<T> backup) {}
 
     /** The metadata's backups, the oldest first. */
-    static CompletableFuture<List<BackupObjectKeys.Version>> versions(RestoreBucketLister bucket, String clusterId) {
-        return bucket.store()
-                .listAll(BackupObjectKeys.METADATA.prefix(clusterId))
-                .thenApply(BackupObjectKeys::versions);
+    static List<BackupObjectKeys.Version> versions(RestoreBucketLister bucket, String clusterId) {
+        return BackupObjectKeys.versions(bucket.listAll(BackupObjectKeys.METADATA.prefix(clusterId)));
     }
 
-    static CompletableFuture<NewestBackup<MetadataBackup>> metadataOf(RestoreBucketLister bucket, String clusterId) {
-        return versions(bucket, clusterId)
-                .thenCompose(versions -> NewestBackup.among(bucket.store(), versions, MetadataBackupWriter::decode));
+    static NewestBackup<MetadataBackup> metadataOf(RestoreBucketLister bucket, String clusterId) {
+        return await(NewestBackup.among(bucket.store(), versions(bucket, clusterId), MetadataBackupWriter::decode));
     }
 
-    static CompletableFuture<LoadedClusterBackup> read(RestoreBucketLister bucket, String clusterId) {
-        return metadataOf(bucket, clusterId).thenCompose(newest -> {
-            MetadataBackup metadata = checked(newest, clusterId);
-            var point = ownOrInherited(bucket, metadata.image(), image -> pointOf(bucket, image))
-                    .thenApply(Owned::backup);
-            // A source that still runs saves the schemas before the point that needs them.
-            var schemas = point.thenCompose(
-                    found -> ownOrInherited(bucket, metadata.image(), image -> schemasOf(bucket, image.clusterId())));
-            var groups = point.thenCompose(found -> inPlaceOf(found, bucket, clusterId, BackupObjectKeys.GROUPS));
-            var queues = point.thenCompose(found -> inPlaceOf(found, bucket, clusterId, BackupObjectKeys.QUEUES));
-            return CompletableFuture.allOf(schemas, groups, queues)
-                    .thenApply(all -> of(newest, point.join(), groups.join(), queues.join(), schemas.join()));
-        });
-    }
-
-    /** A cluster without a restore point may have the older backups of its coordinators. */
-    private static CompletableFuture<LegacyOffsetBackupSet> inPlaceOf(
-            NewestBackup<RestorePoint> point, RestoreBucketLister bucket, String clusterId, BackupObjectKeys kind) {
-        return point.content().isPresent()
-                ? CompletableFuture.completedFuture(LegacyOffsetBackupSet.NONE)
-                : LegacyOffsetBackupSet.read(bucket.store(), clusterId, kind);
-    }
-
-    private static LoadedClusterBackup of(
-            NewestBackup<MetadataBackup> metadata,
-            NewestBackup<RestorePoint> point,
-            LegacyOffsetBackupSet groups,
-            LegacyOffsetBackupSet queues,
-            Owned<SchemaRegistryBackupFile> schemas) {
+    static LoadedClusterBackup read(RestoreBucketLister bucket, String clusterId) {
+        NewestBackup<MetadataBackup> newest = metadataOf(bucket, clusterId);
+        MetadataBackup metadata = checked(newest, clusterId);
+        NewestBackup<RestorePoint> point = ownOrInherited(bucket, metadata.image(), image -> pointOf(bucket, image))
+                .backup();
+        // A source that still runs saves the schemas before the point that needs them.
+        Owned<SchemaRegistryBackupFile> schemas =
+                ownOrInherited(bucket, metadata.image(), image -> schemasOf(bucket, image.clusterId()));
+        LegacyOffsetBackupSet groups = inPlaceOf(point, bucket, clusterId, BackupObjectKeys.GROUPS);
+        LegacyOffsetBackupSet queues = inPlaceOf(point, bucket, clusterId, BackupObjectKeys.QUEUES);
         List<String> notes = Stream.of(
-                        metadata.notes(),
+                        newest.notes(),
                         point.notes(),
                         groups.notes(),
                         queues.notes(),
@@ -95,48 +73,41 @@ record LoadedClusterBackup(
                 .flatMap(List::stream)
                 .toList();
         return new LoadedClusterBackup(
-                metadata.content().orElseThrow(),
-                point,
-                groups,
-                queues,
-                schemas.backup().content(),
-                schemas.clusterId(),
-                notes);
+                metadata, point, groups, queues, schemas.backup().content(), schemas.clusterId(), notes);
+    }
+
+    /** A cluster without a restore point may have the older backups of its coordinators. */
+    private static LegacyOffsetBackupSet inPlaceOf(
+            NewestBackup<RestorePoint> point, RestoreBucketLister bucket, String clusterId, BackupObjectKeys kind) {
+        return point.content().isPresent()
+                ? LegacyOffsetBackupSet.NONE
+                : await(LegacyOffsetBackupSet.read(bucket.store(), clusterId, kind));
     }
 
     /** Until a restored cluster has saved offsets or schemas of its own, those that it has come from still hold. */
-    private static <T> CompletableFuture<Owned<T>> ownOrInherited(
-            RestoreBucketLister bucket,
-            ClusterImage image,
-            Function<ClusterImage, CompletableFuture<NewestBackup<T>>> newest) {
-        return newest.apply(image).thenCompose(found -> {
-            CompletableFuture<Owned<T>> own = CompletableFuture.completedFuture(new Owned<>(image.clusterId(), found));
-            Optional<String> source = image.remote().origin().map(OriginRecord::source);
-            if (source.isEmpty()
-                    || found.content().isPresent()
-                    || !found.notes().isEmpty()
-                    || !image.supports(Feature.RESTORE_POINTS)) {
-                return own;
-            }
-            return metadataOf(bucket, source.get())
-                    .thenCompose(former -> former.content()
-                            .map(saved -> ownOrInherited(bucket, saved.image(), newest))
-                            .orElse(own));
-        });
+    private static <T> Owned<T> ownOrInherited(
+            RestoreBucketLister bucket, ClusterImage image, Function<ClusterImage, NewestBackup<T>> newest) {
+        NewestBackup<T> found = newest.apply(image);
+        boolean hasNone = found.content().isEmpty() && found.notes().isEmpty();
+        return image.remote()
+                .origin()
+                .filter(origin -> hasNone && image.supports(Feature.RESTORE_POINTS))
+                .flatMap(origin -> metadataOf(bucket, origin.source()).content())
+                .map(former -> ownOrInherited(bucket, former.image(), newest))
+                .orElseGet(() -> new Owned<>(image.clusterId(), found));
     }
 
     /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
-    static CompletableFuture<NewestBackup<RestorePoint>> pointOf(RestoreBucketLister bucket, ClusterImage image) {
+    static NewestBackup<RestorePoint> pointOf(RestoreBucketLister bucket, ClusterImage image) {
         return !image.supports(Feature.RESTORE_POINTS)
-                ? CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()))
-                : NewestBackup.in(
-                        bucket.store(), BackupObjectKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode);
+                ? new NewestBackup<>(Optional.empty(), 0, List.of())
+                : await(NewestBackup.in(
+                        bucket.store(), BackupObjectKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode));
     }
 
-    private static CompletableFuture<NewestBackup<SchemaRegistryBackupFile>> schemasOf(
-            RestoreBucketLister bucket, String clusterId) {
-        return NewestBackup.in(
-                bucket.store(), BackupObjectKeys.SCHEMAS.prefix(clusterId), SchemaRegistryBackupFile::decode);
+    private static NewestBackup<SchemaRegistryBackupFile> schemasOf(RestoreBucketLister bucket, String clusterId) {
+        return await(NewestBackup.in(
+                bucket.store(), BackupObjectKeys.SCHEMAS.prefix(clusterId), SchemaRegistryBackupFile::decode));
     }
 
     private static MetadataBackup checked(NewestBackup<MetadataBackup> newest, String clusterId) {

@@ -1,9 +1,11 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Updates cluster metadata that was restored from a backup, so that each partition points to its newest manifest (list
@@ -43,13 +44,21 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
 
     /** Blocks, and changes nothing in the store. Throws {@link RequestFailedException} if it cannot be read. */
     public static ManifestPointerRecovery of(ClusterImage old, RestoreBucketLister bucket) {
-        if (isNeeded(old) && !RestoreFailures.await(bucket.hasKeys(old.clusterId() + "/"))) {
+        try {
+            return TaskQueue.runAlone("manifest-recovery", () -> recover(old, bucket));
+        } catch (ObjectStoreException unreadable) {
+            throw RestoreFailures.failed(unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private static ManifestPointerRecovery recover(ClusterImage old, RestoreBucketLister bucket) {
+        if (isNeeded(old) && !bucket.hasKeys(old.clusterId() + "/")) {
             throw RestoreFailures.failed(
                     "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
         }
         NewestManifestFinder manifests = new NewestManifestFinder(bucket, old);
-        List<Optional<RestorableRemoteLog>> logs = RestoreFailures.await(manifests.eachPartition(selected ->
-                CompletableFuture.completedFuture(checked(old, selected.id(), selected.keys(), selected.manifests()))));
+        List<Optional<RestorableRemoteLog>> logs =
+                manifests.eachPartition(selected -> checked(old, selected.id(), selected.keys(), selected.manifests()));
         List<RestorableRemoteLog> found =
                 logs.stream().flatMap(Optional::stream).toList();
         // The cluster was upgraded after the backup, or it could not have uploaded.
@@ -68,7 +77,7 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
     }
 
     private static Optional<String> noteOnNewerBackup(ClusterImage old, RestoreBucketLister bucket) {
-        return RestoreFailures.await(LoadedClusterBackup.versions(bucket, old.clusterId())).reversed().stream()
+        return LoadedClusterBackup.versions(bucket, old.clusterId()).reversed().stream()
                 .findFirst()
                 .filter(newest -> newest.order() > old.index())
                 .map(newest -> "remote storage has a newer backup, up to index " + newest.order() + ", of "

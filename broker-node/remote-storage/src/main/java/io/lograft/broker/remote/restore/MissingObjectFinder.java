@@ -1,13 +1,13 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Finds what a manifest references but the bucket lacks. It compares the entries with listings, so it needs a request
@@ -20,7 +20,7 @@ record MissingObjectFinder(RemoteObjectDownloader downloads, Scope scope) {
         boolean includes(RemoteObject entry);
 
         /** Returns a listing that has this object if it exists. */
-        CompletableFuture<Set<Listed>> listingAround(RemoteObject object);
+        Set<Listed> listingAround(RemoteObject object);
 
         /** Takes each object that has been compared, and each page that is lost. */
         default void compared(RemoteObject entry) {}
@@ -32,21 +32,24 @@ record MissingObjectFinder(RemoteObjectDownloader downloads, Scope scope) {
     }
 
     /** Returns the missing objects under these entries, and the pages that are missing or damaged, in their order. */
-    CompletableFuture<List<RemoteObject>> find(List<RemoteObject> entries, int concurrency) {
-        return AsyncLoops.each(entries, concurrency, this::findUnder)
-                .thenApply(missing -> missing.stream().flatMap(List::stream).toList());
+    List<RemoteObject> find(List<RemoteObject> entries, int concurrency) {
+        // Without pages, there is nothing to download.
+        boolean hasPages = entries.stream().anyMatch(RemoteObject::isPage);
+        return Task.each(entries, hasPages ? concurrency : 1, this::findUnder).stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
-    private CompletableFuture<List<RemoteObject>> findUnder(RemoteObject entry) {
+    private List<RemoteObject> findUnder(RemoteObject entry) {
         if (!scope.includes(entry)) {
-            return completedFuture(List.of());
+            return List.of();
         }
         if (entry.isPage()) {
-            return RemoteObjectDownloader.unlessLost(downloads.page(entry))
-                    .thenCompose(page -> page.map(entries -> find(entries, 1))
-                            .orElseGet(() -> completedFuture(outcome(entry, false))));
+            return awaitUnlessLost(downloads.page(entry))
+                    .map(entries -> find(entries, 1))
+                    .orElseGet(() -> outcome(entry, false));
         }
-        return scope.listingAround(entry).thenApply(listing -> outcome(entry, isListed(entry, listing)));
+        return outcome(entry, isListed(entry, scope.listingAround(entry)));
     }
 
     private List<RemoteObject> outcome(RemoteObject entry, boolean isPresent) {

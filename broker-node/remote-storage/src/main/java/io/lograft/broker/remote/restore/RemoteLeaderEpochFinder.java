@@ -1,16 +1,17 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 
 /**
  * Finds the start offsets of leader epochs during a restore, by reading remote storage objects that no manifest (a
@@ -24,60 +25,50 @@ record RemoteLeaderEpochFinder(RemoteObjectDownloader downloader, List<RemoteObj
     private record Sample(long from, long end, List<EpochStart> epochs) {}
 
     /** The newest epochs of the log. Of the known ones, only those count that begin before the chain. */
-    CompletableFuture<List<EpochStart>> after(List<EpochStart> known) {
+    List<EpochStart> after(List<EpochStart> known) {
         long from = chain.getFirst().baseOffset();
         long end = chain.getLast().nextOffset();
         List<EpochStart> before =
                 known.stream().filter(epoch -> epoch.startOffset() < from).toList();
         int lowest = before.isEmpty() ? -1 : before.getLast().epoch();
         // Mostly the last chunk shows that the epoch has not changed.
-        return around(end - 1, from, end, lowest, Integer.MAX_VALUE).thenApply(found -> {
-            List<EpochStart> epochs = joined(before, found);
-            return epochs.subList(Math.max(0, epochs.size() - RemoteExtent.EPOCHS_MAX), epochs.size());
-        });
+        List<EpochStart> epochs = joined(before, around(end - 1, from, end, lowest, Integer.MAX_VALUE));
+        return epochs.subList(Math.max(0, epochs.size() - RemoteExtent.EPOCHS_MAX), epochs.size());
     }
 
     /** Searches offsets that follow a batch of the epoch {@code lowest}, and precede one of {@code highest}. */
-    private CompletableFuture<List<EpochStart>> between(long from, long end, int lowest, int highest) {
+    private List<EpochStart> between(long from, long end, int lowest, int highest) {
         return from >= end || lowest == highest
-                ? completedFuture(List.of())
+                ? List.of()
                 : around(from + (end - from) / 2, from, end, lowest, highest);
     }
 
-    private CompletableFuture<List<EpochStart>> around(long offset, long from, long end, int lowest, int highest) {
-        return sample(offset).thenCompose(sample -> {
-            List<EpochStart> own = sample.epochs();
-            int first = own.isEmpty() ? highest : own.getFirst().epoch();
-            int last = own.isEmpty() ? lowest : own.getLast().epoch();
-            return between(sample.end(), end, last, highest)
-                    .thenApply(later -> joined(own, later))
-                    .thenCompose(newest -> newest.size() > RemoteExtent.EPOCHS_MAX
-                            ? completedFuture(newest)
-                            : between(from, sample.from(), lowest, first)
-                                    .thenApply(earlier -> joined(earlier, newest)));
-        });
+    private List<EpochStart> around(long offset, long from, long end, int lowest, int highest) {
+        Sample sample = sample(offset);
+        List<EpochStart> own = sample.epochs();
+        int first = own.isEmpty() ? highest : own.getFirst().epoch();
+        int last = own.isEmpty() ? lowest : own.getLast().epoch();
+        List<EpochStart> newest = joined(own, between(sample.end(), end, last, highest));
+        return newest.size() > RemoteExtent.EPOCHS_MAX
+                ? newest
+                : joined(between(from, sample.from(), lowest, first), newest);
     }
 
     /** Reads the chunk that holds an offset, or that follows it if compaction has removed it. */
-    private CompletableFuture<Sample> sample(long offset) {
+    private Sample sample(long offset) {
         RemoteObject object = RemoteObject.holding(chain, offset).orElseThrow();
-        return RemoteObjectDownloader.unlessLost(downloader.index(object).thenCompose(index -> {
-                    int number = index.chunkOf(offset);
-                    long from = number == 0
-                            ? object.baseOffset()
-                            : index.chunks().get(number - 1).nextOffset();
-                    long end = number == index.chunks().size() - 1
-                            ? object.nextOffset()
-                            : index.chunks().get(number).nextOffset();
-                    return RemoteObjectDownloader.unlessLost(
-                                    downloader.chunk(object, index.chunks().get(number)))
-                            .thenApply(batches -> new Sample(
-                                    from,
-                                    end,
-                                    batches.map(bytes -> epochsIn(bytes, from)).orElse(List.of())));
-                }))
-                .thenApply(
-                        read -> read.orElseGet(() -> new Sample(object.baseOffset(), object.nextOffset(), List.of())));
+        Optional<RemoteObjectIndex> index = awaitUnlessLost(downloader.index(object));
+        if (index.isEmpty()) {
+            return new Sample(object.baseOffset(), object.nextOffset(), List.of());
+        }
+        List<RemoteObjectIndex.Chunk> chunks = index.get().chunks();
+        int number = index.get().chunkOf(offset);
+        long from = number == 0 ? object.baseOffset() : chunks.get(number - 1).nextOffset();
+        long end = number == chunks.size() - 1
+                ? object.nextOffset()
+                : chunks.get(number).nextOffset();
+        Optional<ByteBuffer> batches = awaitUnlessLost(downloader.chunk(object, chunks.get(number)));
+        return new Sample(from, end, batches.map(bytes -> epochsIn(bytes, from)).orElse(List.of()));
     }
 
     private static List<EpochStart> epochsIn(ByteBuffer batches, long from) {

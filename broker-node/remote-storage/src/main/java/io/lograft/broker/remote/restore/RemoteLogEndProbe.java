@@ -1,10 +1,12 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
+import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.restore.NewestManifestFinder.Selected;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -44,17 +46,13 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
      *
      * @param knownGeneration a generation that was committed; the keys between it and the newest one are listed
      */
-    CompletableFuture<Optional<Selected>> find(long knownGeneration) {
+    Optional<Selected> find(long knownGeneration) {
         // The generation before it shows whether the newest manifest has replaced all others.
-        return listUntilManifest(keyBefore(Math.max(0, knownGeneration - 1))).thenCompose(listing -> {
-            Optional<String> key = newestManifest(listing);
-            return key.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : RemoteObjectDownloader.unlessLost(bucket.downloads().manifest(key.get()))
-                            .thenCompose(manifest -> manifest.filter(RemoteLogEndProbe::isTierWithObjects)
-                                    .map(found -> checkEnds(key.get(), found, listing))
-                                    .orElseGet(() -> completedFuture(Optional.empty())));
-        });
+        List<Listed> listing = listUntilManifest(keyBefore(Math.max(0, knownGeneration - 1)));
+        return newestManifest(listing)
+                .flatMap(key -> awaitUnlessLost(bucket.downloads().manifest(key))
+                        .filter(RemoteLogEndProbe::isTierWithObjects)
+                        .flatMap(manifest -> checkEnds(key, manifest, listing)));
     }
 
     /** Any object of a compacted log's backup may be of its last upload, so all must be checked. */
@@ -62,7 +60,7 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
         return !manifest.extent().isBackup() && !manifest.entries().isEmpty();
     }
 
-    private CompletableFuture<Optional<Selected>> checkEnds(String key, RemoteManifest manifest, List<Listed> around) {
+    private Optional<Selected> checkEnds(String key, RemoteManifest manifest, List<Listed> around) {
         List<RemoteObject> entries = manifest.entries();
         List<RemoteObject> newest = entries.reversed().stream()
                 .takeWhile(entry -> !entry.isPage())
@@ -77,26 +75,25 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
                 .filter(this::isOwn)
                 .toList();
 
-        CompletableFuture<List<Listed>> generations = listUntil(
-                around.getLast().key(), new ArrayList<>(around), last -> last.compareTo(laterGenerationsEnd) > 0);
-        CompletableFuture<List<Listed>> tail = listUntil(keyBefore(newestBase), new ArrayList<>(), last -> false);
-        CompletableFuture<List<Boolean>> areIntact = AsyncLoops.each(samples, 2, bucket.downloads()::isPresent);
-        return CompletableFuture.allOf(generations, tail, areIntact).thenApply(all -> {
-            List<Listed> keys = Stream.concat(generations.join().stream(), tail.join().stream())
-                    .distinct()
-                    .toList();
-            RestorableRemoteLog log = new RestorableRemoteLog(
-                    manifest.pointer(key), manifest.topic(), List.of(), false, Optional.empty());
-            boolean isCertain = keys.size() <= END_KEYS_MAX
-                    && !areIntact.join().contains(false)
-                    && newestManifest(keys).equals(Optional.of(key))
-                    && areListed(newest, keys)
-                    && isFollowedByLittle(log, keys);
-            return isCertain
-                    ? Optional.of(
-                            new Selected(id, keys, new RestoreManifestSelection(Optional.of(log), Optional.empty())))
-                    : Optional.empty();
-        });
+        CompletableFuture<List<Boolean>> areIntact =
+                Futures.all(samples.stream().map(bucket.downloads()::isPresent).toList());
+        CompletableFuture<List<Listed>> tail =
+                Task.queue(1).supply(() -> listUntil(keyBefore(newestBase), List.of(), last -> false));
+        List<Listed> generations =
+                listUntil(around.getLast().key(), around, last -> last.compareTo(laterGenerationsEnd) > 0);
+        List<Listed> keys = Stream.concat(generations.stream(), await(tail).stream())
+                .distinct()
+                .toList();
+        RestorableRemoteLog log =
+                new RestorableRemoteLog(manifest.pointer(key), manifest.topic(), List.of(), false, Optional.empty());
+        boolean isCertain = !await(areIntact).contains(false)
+                && keys.size() <= END_KEYS_MAX
+                && newestManifest(keys).equals(Optional.of(key))
+                && areListed(newest, keys)
+                && isFollowedByLittle(log, keys);
+        return isCertain
+                ? Optional.of(new Selected(id, keys, new RestoreManifestSelection(Optional.of(log), Optional.empty())))
+                : Optional.empty();
     }
 
     private static Optional<String> newestManifest(List<Listed> keys) {
@@ -126,26 +123,22 @@ record RemoteLogEndProbe(RestoreBucketLister bucket, String clusterId, Partition
     }
 
     /** Returns the first listing after a key that has a manifest, or an empty list. */
-    private CompletableFuture<List<Listed>> listUntilManifest(String afterKey) {
-        return bucket.store()
-                .list(prefix(), afterKey)
-                .thenCompose(
-                        listing -> listing.isEmpty() || newestManifest(listing).isPresent()
-                                ? completedFuture(listing)
-                                : listUntilManifest(listing.getLast().key()));
+    private List<Listed> listUntilManifest(String afterKey) {
+        List<Listed> listing = bucket.list(prefix(), afterKey);
+        while (!listing.isEmpty() && newestManifest(listing).isEmpty()) {
+            listing = bucket.list(prefix(), listing.getLast().key());
+        }
+        return listing;
     }
 
-    /** Adds the keys after a key to {@code found}, until they end, are too many, or the last one is far enough. */
-    private CompletableFuture<List<Listed>> listUntil(
-            String afterKey, List<Listed> found, Predicate<String> isFarEnough) {
-        if (isFarEnough.test(afterKey) || found.size() > END_KEYS_MAX) {
-            return completedFuture(found);
+    /** Returns {@code known} and the keys after a key, until they end, are too many, or the last one is far enough. */
+    private List<Listed> listUntil(String afterKey, List<Listed> known, Predicate<String> isFarEnough) {
+        List<Listed> found = new ArrayList<>(known);
+        String last = afterKey;
+        while (!isFarEnough.test(last) && found.size() <= END_KEYS_MAX && found.addAll(bucket.list(prefix(), last))) {
+            last = found.getLast().key();
         }
-        return bucket.store()
-                .list(prefix(), afterKey)
-                .thenCompose(listing -> found.addAll(listing)
-                        ? listUntil(listing.getLast().key(), found, isFarEnough)
-                        : completedFuture(found));
+        return found;
     }
 
     private String keyBefore(long number) {

@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
@@ -9,7 +11,6 @@ import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * A partition's log in remote storage, as a restore finds it by listing the bucket rather than from the metadata.
@@ -33,9 +34,8 @@ record RestorableRemoteLog(
         return pointer.id();
     }
 
-    CompletableFuture<RemoteManifest> manifest(RestoreBucketLister bucket) {
-        return rebuilt.map(CompletableFuture::completedFuture)
-                .orElseGet(() -> bucket.downloads().manifestDespiteLostPages(pointer.manifestKey()));
+    RemoteManifest manifest(RestoreBucketLister bucket) {
+        return rebuilt.orElseGet(() -> await(bucket.downloads().manifestDespiteLostPages(pointer.manifestKey())));
     }
 
     RestorableRemoteLog withExtentOf(RemoteManifest manifest) {

@@ -1,10 +1,10 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -14,12 +14,13 @@ import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +35,12 @@ record RestorableRemoteLogFinder(
         RestoreBucketLister bucket, ClusterImage saved, long wallMs, NewestManifestFinder manifests) {
     RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved, long wallMs) {
         this(bucket, saved, wallMs, new NewestManifestFinder(bucket, saved));
+    }
+
+    /** A clock that is behind the source's must not make objects look older than they are. */
+    static RestorableRemoteLogFinder in(LoadedClusterBackup backup, RestoreContext context) {
+        long wallMs = Math.max(context.clock().wallMs(), backup.metadata().timeMs());
+        return new RestorableRemoteLogFinder(context.bucket(), backup.image(), wallMs);
     }
 
     /**
@@ -56,20 +63,16 @@ record RestorableRemoteLogFinder(
     }
 
     /** Finds the logs of all partitions that have keys, or had uploaded records. */
-    CompletableFuture<List<Found>> all() {
-        return manifests.eachPartition(this::among).thenCompose(listed -> {
-            Set<PartitionId> seen = listed.stream().map(Found::id).collect(Collectors.toSet());
-            List<PartitionId> unlisted = saved.remote().logs().stream()
-                    .filter(pointer -> pointer.extent().hasRecords() && !seen.contains(pointer.id()))
-                    .map(RemoteLogRecord::id)
-                    .toList();
-            return AsyncLoops.each(
-                            unlisted,
-                            RestoreBucketLister.CONCURRENCY,
-                            id -> withoutManifest(id, List.of(), Optional.empty()))
-                    .thenApply(others ->
-                            Stream.concat(listed.stream(), others.stream()).toList());
-        });
+    List<Found> all() {
+        List<Found> listed = manifests.eachPartition(this::among);
+        Set<PartitionId> seen = listed.stream().map(Found::id).collect(Collectors.toSet());
+        List<PartitionId> unlisted = saved.remote().logs().stream()
+                .filter(pointer -> pointer.extent().hasRecords() && !seen.contains(pointer.id()))
+                .map(RemoteLogRecord::id)
+                .toList();
+        List<Found> others = Task.each(
+                unlisted, RestoreBucketLister.CONCURRENCY, id -> withoutManifest(id, List.of(), Optional.empty()));
+        return Stream.concat(listed.stream(), others.stream()).toList();
     }
 
     /** Why the objects must not be taken over, which would delete the only copy of some records. */
@@ -85,7 +88,7 @@ record RestorableRemoteLogFinder(
                                 + " first move the unused objects away from " + Amount.some(directories));
     }
 
-    CompletableFuture<Found> among(NewestManifestFinder.Selected selected) {
+    Found among(NewestManifestFinder.Selected selected) {
         List<Listed> objects = RestoreManifestSelection.ofKind(selected.keys(), RemoteObjectKeys.OBJECT);
         return selected.manifests()
                 .chosen()
@@ -100,47 +103,37 @@ record RestorableRemoteLogFinder(
      * The newest manifest may be lost while an older one is not swept yet, or may never have been written. The later
      * objects may begin below that one's end, if it was never committed.
      */
-    private CompletableFuture<Found> withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
+    private Found withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
         Found found = new Found(log.id(), Optional.of(log));
-        return open(log.laterObjects(objects)).thenCompose(all -> {
-            List<RemoteObject> opened = RemoteObjectChainSelector.withoutUnfinished(all, 0);
-            Optional<RemoteObject> last = RemoteObjectChainSelector.last(opened, false)
-                    .filter(object -> object.nextOffset() > extent.endOffset());
-            if (last.isEmpty()) {
-                return completedFuture(found);
-            }
-            return bucket.downloads()
-                    .manifestDespiteLostPages(log.pointer().manifestKey())
-                    .thenCompose(manifest -> extended(manifest, last.get(), opened, log))
-                    .thenApply(longer -> longer.isPresent()
-                            ? new Found(log.id(), longer)
-                            : found.leaving(log.name() + " ends at offset " + extent.endOffset()
-                                    + ", because the object that follows is lost; the later objects are not used"));
-        });
+        List<RemoteObject> opened = RemoteObjectChainSelector.withoutUnfinished(open(log.laterObjects(objects)), 0);
+        Optional<RemoteObject> last = RemoteObjectChainSelector.last(opened, false)
+                .filter(object -> object.nextOffset() > extent.endOffset());
+        if (last.isEmpty()) {
+            return found;
+        }
+        Optional<RestorableRemoteLog> longer = extended(log.manifest(bucket), last.get(), opened, log);
+        return longer.isPresent()
+                ? new Found(log.id(), longer)
+                : found.leaving(log.name() + " ends at offset " + extent.endOffset()
+                        + ", because the object that follows is lost; the later objects are not used");
     }
 
     /**
      * Returns the manifest's log, extended by the later objects up to {@code last}. The result is empty if an object in
      * between is lost.
      */
-    private CompletableFuture<Optional<RestorableRemoteLog>> extended(
+    private Optional<RestorableRemoteLog> extended(
             RemoteManifest manifest, RemoteObject last, List<RemoteObject> later, RestorableRemoteLog log) {
         RemoteExtent extent = manifest.extent();
         List<RemoteObject> appended = RemoteObjectChainSelector.upTo(last, later, extent.endOffset());
         if (appended.getFirst().baseOffset() == extent.endOffset()) {
-            return rebuilt(manifest, appended, log.missing(), log.isVerified()).thenApply(Optional::of);
+            return Optional.of(rebuilt(manifest, appended, log.missing(), log.isVerified()));
         }
-        return RemoteObjectDownloader.unlessLost(bucket.downloads().objects(manifest.entries()))
-                .thenCompose(named -> named.flatMap(former ->
-                                RemoteObjectChainSelector.continuing(former, last, later, extent.startOffset()))
-                        .map(chain -> rebuilt(
-                                        withoutObjects(manifest),
-                                        chain,
-                                        missingIn(chain, log.missing()),
-                                        log.isVerified())
-                                .thenApply(Optional::of))
-                        .orElseGet(() -> completedFuture(Optional.empty())));
+        return awaitUnlessLost(bucket.downloads().objects(manifest.entries()))
+                .flatMap(former -> RemoteObjectChainSelector.continuing(former, last, later, extent.startOffset()))
+                .map(chain ->
+                        rebuilt(withoutObjects(manifest), chain, missingIn(chain, log.missing()), log.isVerified()));
     }
 
     private static List<String> missingIn(List<RemoteObject> chain, List<String> missing) {
@@ -159,26 +152,24 @@ record RestorableRemoteLogFinder(
     }
 
     /** An object of a backup may have missed a tombstone, or be part of a new upload of the whole log. So none is added. */
-    private CompletableFuture<Found> withLaterBackup(RestorableRemoteLog log, List<Listed> objects) {
+    private Found withLaterBackup(RestorableRemoteLog log, List<Listed> objects) {
         long end = log.pointer().extent().endOffset();
         Found found = new Found(log.id(), Optional.of(log));
-        return bucket.downloads()
-                .manifestDespiteLostPages(log.pointer().manifestKey())
-                .thenCompose(manifest -> RemoteObjectDownloader.unlessLost(
-                                bucket.downloads().objects(manifest.entries()))
-                        .thenApply(all -> all.orElse(manifest.entries())))
-                .thenApply(entries -> entries.stream().map(RemoteObject::key).collect(Collectors.toSet()))
-                .thenCompose(named -> open(objects.stream()
-                        .filter(object ->
-                                !named.contains(object.key()) && nameOf(object).leaderEpoch() >= log.leaderEpoch())
-                        .toList()))
-                .thenApply(others -> others.stream().anyMatch(object -> object.nextOffset() > end)
-                        ? found.leaving(log.name() + " ends at offset " + end
-                                + "; a later upload has no manifest, and is not used")
-                        : found);
+        List<RemoteObject> entries = log.manifest(bucket).entries();
+        Set<String> named = awaitUnlessLost(bucket.downloads().objects(entries)).orElse(entries).stream()
+                .map(RemoteObject::key)
+                .collect(Collectors.toSet());
+        List<RemoteObject> others = open(objects.stream()
+                .filter(object ->
+                        !named.contains(object.key()) && nameOf(object).leaderEpoch() >= log.leaderEpoch())
+                .toList());
+        return others.stream().anyMatch(object -> object.nextOffset() > end)
+                ? found.leaving(
+                        log.name() + " ends at offset " + end + "; a later upload has no manifest, and is not used")
+                : found;
     }
 
-    private CompletableFuture<Found> withoutManifest(PartitionId id, List<Listed> own, Optional<String> unreadable) {
+    private Found withoutManifest(PartitionId id, List<Listed> own, Optional<String> unreadable) {
         RemoteLogRecord known = saved.remote().log(id);
         Optional<DeletedTopicRecord> topic = saved.topic(id.topic())
                 .map(RestoreMetadataCommandHandler::asDeletedTopic)
@@ -187,93 +178,80 @@ record RestorableRemoteLogFinder(
         boolean isGivenUp = (!known.hasManifest() && known.generation() > 0)
                 || topic.filter(DeletedTopicRecord::isPurging).isPresent();
         if (isGivenUp || (own.isEmpty() && !known.extent().hasRecords())) {
-            return completedFuture(nothing);
+            return nothing;
         }
         if (topic.isEmpty()) {
-            return completedFuture(
-                    nothing.leaving("the objects below " + RemoteObjectKeys.ofPartition(saved.clusterId(), id)
-                            + " are not used, because they have no manifest and the backup lacks their topic"));
+            return nothing.leaving("the objects below " + RemoteObjectKeys.ofPartition(saved.clusterId(), id)
+                    + " are not used, because they have no manifest and the backup lacks their topic");
         }
         RemoteManifest empty = emptyManifest(id, topic.get(), known);
         String problem = empty.topic().name() + "-" + id.partition() + " has no manifest"
                 + unreadable.map(why -> " (" + why + ")").orElse("");
-        return inheritedObjects(id)
-                .thenCompose(inherited -> chainOf(empty, own, inherited).thenCompose(usable -> {
-                    List<RemoteObject> chain = usable.objects();
-                    List<Listed> all =
-                            Stream.concat(own.stream(), inherited.stream()).toList();
-                    if (chain.isEmpty()) {
-                        String note = problem + " and no intact last object, so it comes back empty";
-                        return completedFuture(all.isEmpty() ? nothing.with(note) : nothing.leaving(note));
-                    }
-                    boolean hasGap =
-                            chain.getFirst().baseOffset() > known.extent().startOffset()
-                                    && all.stream()
-                                            .anyMatch(object -> nameOf(object).number()
-                                                    < chain.getFirst().baseOffset());
-                    return rebuilt(empty, chain, List.of(), true).thenApply(log -> {
-                        Found found = new Found(id, Optional.of(log));
-                        RemoteExtent extent = log.pointer().extent();
-                        String note = problem + ", so one is rebuilt from its objects, with the offsets "
-                                + extent.startOffset() + " to " + (extent.endOffset() - 1);
-                        if (usable.hasUnfinished() && !hasGap) {
-                            return found.leaving(note + "; the later objects are not used, because one is missing");
-                        }
-                        return hasGap
-                                ? found.leaving(note + "; the older objects are not used, because one is lost")
-                                : found.with(note + "; records that were deleted from its start may be back"
-                                        + (extent.isBackup()
-                                                ? ", and keys that were written again later may be missing"
-                                                : ""));
-                    });
-                }));
+        List<Listed> inherited = inheritedObjects(id);
+        List<Listed> all = Stream.concat(own.stream(), inherited.stream()).toList();
+        Chain usable = chainOf(empty, own, inherited);
+        if (usable.objects().isEmpty()) {
+            String note = problem + " and no intact last object, so it comes back empty";
+            return all.isEmpty() ? nothing.with(note) : nothing.leaving(note);
+        }
+        long first = usable.objects().getFirst().baseOffset();
+        RestorableRemoteLog log = rebuilt(empty, usable.objects(), List.of(), true);
+        Found found = new Found(id, Optional.of(log));
+        RemoteExtent extent = log.pointer().extent();
+        String note = problem + ", so one is rebuilt from its objects, with the offsets " + extent.startOffset()
+                + " to " + (extent.endOffset() - 1);
+        if (first > known.extent().startOffset()
+                && all.stream().anyMatch(object -> nameOf(object).number() < first)) {
+            return found.leaving(note + "; the older objects are not used, because one is lost");
+        }
+        if (usable.hasUnfinished()) {
+            return found.leaving(note + "; the later objects are not used, because one is missing");
+        }
+        return found.with(note + "; records that were deleted from its start may be back"
+                + (extent.isBackup() ? ", and keys that were written again later may be missing" : ""));
     }
 
     /** If the cluster was itself restored, the partition's older objects are those of the clusters before it. */
-    private CompletableFuture<List<Listed>> inheritedObjects(PartitionId id) {
-        List<String> formerClusters = saved.remote().formerClusters();
+    private List<Listed> inheritedObjects(PartitionId id) {
         RemoteExtent known = saved.remote().log(id).extent();
-        return AsyncLoops.each(
-                        formerClusters, 1, cluster -> bucket.store().listAll(RemoteObjectKeys.ofPartition(cluster, id)))
-                .thenApply(lists -> lists.stream()
-                        .flatMap(keys -> RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT).stream())
-                        .filter(object -> nameOf(object).number() < known.endOffset())
-                        .toList());
+        return saved.remote().formerClusters().stream()
+                .map(cluster -> bucket.listAll(RemoteObjectKeys.ofPartition(cluster, id)))
+                .flatMap(keys -> RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT).stream())
+                .filter(object -> nameOf(object).number() < known.endOffset())
+                .toList();
     }
 
     /** Without a manifest, objects that look like those of an unfinished upload may also follow a lost one. */
     private record Chain(List<RemoteObject> objects, boolean hasUnfinished) {}
 
-    private CompletableFuture<Chain> chainOf(RemoteManifest empty, List<Listed> own, List<Listed> inherited) {
+    private Chain chainOf(RemoteManifest empty, List<Listed> own, List<Listed> inherited) {
         RemoteExtent known = saved.remote().log(empty.id()).extent();
-        return open(inherited)
-                .thenCompose(former -> open(own).thenApply(opened -> {
-                    // Retention may have deleted the objects in front of the first.
-                    long first = Stream.concat(former.stream(), opened.stream())
-                            .mapToLong(RemoteObject::baseOffset)
-                            .min()
-                            .orElse(0);
-                    List<RemoteObject> objects =
-                            RemoteObjectChainSelector.withoutUnfinished(opened, Math.max(first, known.endOffset()));
-                    List<RemoteObject> all =
-                            Stream.concat(former.stream(), objects.stream()).toList();
-                    List<RemoteObject> ends = objects.stream().allMatch(RemoteObjectChainSelector::isTrimmed)
-                            ? Stream.concat(
-                                            former.stream().filter(object -> object.nextOffset() == known.endOffset()),
-                                            objects.stream())
-                                    .toList()
-                            : objects;
-                    List<RemoteObject> chain = RemoteObjectChainSelector.last(
-                                    ends, empty.extent().isBackup())
-                            .map(last -> RemoteObjectChainSelector.upTo(last, all, known.startOffset()))
-                            .orElse(List.of());
-                    long end = chain.isEmpty() ? 0 : chain.getLast().nextOffset();
-                    return new Chain(
-                            chain,
-                            opened.stream()
-                                    .anyMatch(object ->
-                                            object.nextOffset() > end && RemoteObjectKeys.isAhead(object.key())));
-                }));
+        List<RemoteObject> former = open(inherited);
+        List<RemoteObject> opened = open(own);
+        // Retention may have deleted the objects in front of the first.
+        long first = Stream.concat(former.stream(), opened.stream())
+                .mapToLong(RemoteObject::baseOffset)
+                .min()
+                .orElse(0);
+        List<RemoteObject> objects =
+                RemoteObjectChainSelector.withoutUnfinished(opened, Math.max(first, known.endOffset()));
+        List<RemoteObject> all =
+                Stream.concat(former.stream(), objects.stream()).toList();
+        List<RemoteObject> ends = objects.stream().allMatch(RemoteObjectChainSelector::isTrimmed)
+                ? Stream.concat(
+                                former.stream().filter(object -> object.nextOffset() == known.endOffset()),
+                                objects.stream())
+                        .toList()
+                : objects;
+        List<RemoteObject> chain = RemoteObjectChainSelector.last(
+                        ends, empty.extent().isBackup())
+                .map(last -> RemoteObjectChainSelector.upTo(last, all, known.startOffset()))
+                .orElse(List.of());
+        long end = chain.isEmpty() ? 0 : chain.getLast().nextOffset();
+        return new Chain(
+                chain,
+                opened.stream()
+                        .anyMatch(object -> object.nextOffset() > end && RemoteObjectKeys.isAhead(object.key())));
     }
 
     private static RemoteManifest emptyManifest(PartitionId id, DeletedTopicRecord shape, RemoteLogRecord known) {
@@ -296,50 +274,45 @@ record RestorableRemoteLogFinder(
     }
 
     /** The objects count as uploaded now, which keeps them at least long enough. */
-    private CompletableFuture<List<RemoteObject>> open(List<Listed> objects) {
-        return AsyncLoops.each(
-                        objects,
-                        RestoreBucketLister.PARTITION_REQUESTS_MAX,
-                        object -> RemoteObjectDownloader.unlessLost(
-                                bucket.downloads().open(object, wallMs)))
-                .thenApply(opened -> opened.stream().flatMap(Optional::stream).toList());
+    private List<RemoteObject> open(List<Listed> objects) {
+        Function<Listed, Optional<RemoteObject>> open =
+                object -> awaitUnlessLost(bucket.downloads().open(object, wallMs));
+        return Task.each(objects, RestoreBucketLister.PARTITION_REQUESTS_MAX, open).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** A manifest followed by these objects. Its key is only a name, which tells the epoch of the last upload. */
-    private CompletableFuture<RestorableRemoteLog> rebuilt(
+    private RestorableRemoteLog rebuilt(
             RemoteManifest before, List<RemoteObject> chain, List<String> missing, boolean isVerified) {
         RemoteObject last = chain.getLast();
         List<RemoteObject> entries =
                 Stream.concat(before.entries().stream(), chain.stream()).toList();
-        RemoteLeaderEpochFinder finder = new RemoteLeaderEpochFinder(bucket.downloads(), chain);
-        return finder.after(before.extent().epochs()).thenApply(epochs -> {
-            RemoteExtent extent = new RemoteExtent(
-                    before.extent().isBackup(),
-                    Math.max(before.extent().startOffset(), entries.getFirst().baseOffset()),
-                    last.nextOffset(),
-                    entries.stream().mapToLong(RemoteObject::sizeBytes).sum(),
-                    entries.stream()
-                            .mapToLong(RemoteObject::maxTimestampMs)
-                            .max()
-                            .orElse(-1),
-                    // The plan shows this time, and an object knows only those of its records.
-                    Math.clamp(
-                            last.maxTimestampMs(),
-                            Math.min(wallMs, Math.max(1, before.extent().uploadedMs())),
-                            wallMs),
-                    epochs);
-            RemoteManifest manifest = new RemoteManifest(
-                    before.id(), before.generation() + 1, before.topic(), extent, 0, entries, before.held());
-            RemoteObjectKeys keys = new RemoteObjectKeys(
-                    RemoteObjectKeys.ofPartition(saved.clusterId(), before.id()),
-                    Math.toIntExact(RemoteObjectChainSelector.epochOf(last)));
-            return new RestorableRemoteLog(
-                    manifest.pointer(keys.key(RemoteObjectKeys.MANIFEST, manifest.generation(), 0)),
-                    manifest.topic(),
-                    missing,
-                    isVerified,
-                    Optional.of(manifest));
-        });
+        List<EpochStart> epochs = new RemoteLeaderEpochFinder(bucket.downloads(), chain)
+                .after(before.extent().epochs());
+        RemoteExtent extent = new RemoteExtent(
+                before.extent().isBackup(),
+                Math.max(before.extent().startOffset(), entries.getFirst().baseOffset()),
+                last.nextOffset(),
+                entries.stream().mapToLong(RemoteObject::sizeBytes).sum(),
+                entries.stream().mapToLong(RemoteObject::maxTimestampMs).max().orElse(-1),
+                // The plan shows this time, and an object knows only those of its records.
+                Math.clamp(
+                        last.maxTimestampMs(),
+                        Math.min(wallMs, Math.max(1, before.extent().uploadedMs())),
+                        wallMs),
+                epochs);
+        RemoteManifest manifest = new RemoteManifest(
+                before.id(), before.generation() + 1, before.topic(), extent, 0, entries, before.held());
+        RemoteObjectKeys keys = new RemoteObjectKeys(
+                RemoteObjectKeys.ofPartition(saved.clusterId(), before.id()),
+                Math.toIntExact(RemoteObjectChainSelector.epochOf(last)));
+        return new RestorableRemoteLog(
+                manifest.pointer(keys.key(RemoteObjectKeys.MANIFEST, manifest.generation(), 0)),
+                manifest.topic(),
+                missing,
+                isVerified,
+                Optional.of(manifest));
     }
 
     private static RemoteObjectKeys.Name nameOf(Listed object) {

@@ -1,5 +1,8 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -13,14 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Lists the clusters and partitions in a bucket for a restore, with limited concurrency. Thread-safe. */
+/** Lists the clusters and partitions in a bucket for the tasks of a restore, with limited concurrency. */
 public record RestoreBucketLister(AsyncObjectStore store) {
     /** The number of partitions that are processed concurrently. */
     public static final int CONCURRENCY = 8;
@@ -42,25 +46,33 @@ public record RestoreBucketLister(AsyncObjectStore store) {
         return new RemoteObjectDownloader(store);
     }
 
-    CompletableFuture<Boolean> hasKeys(String prefix) {
-        return store.list(prefix, "").thenApply(page -> !page.isEmpty());
+    boolean hasKeys(String prefix) {
+        return !list(prefix, "").isEmpty();
+    }
+
+    /** Returns one listing. */
+    List<Listed> list(String prefix, String afterKey) {
+        return await(store.list(prefix, afterKey));
+    }
+
+    List<Listed> listAll(String prefix) {
+        return await(store.listAll(prefix));
     }
 
     /** The first parts of all keys, among which are the ids of clusters. */
-    CompletableFuture<List<String>> directories() {
+    List<String> directories() {
         List<String> names = new ArrayList<>();
-        AtomicReference<String> after = new AtomicReference<>("");
-        return AsyncLoops.repeat(() -> store.list("", after.get()).thenApply(page -> {
-                    String key = page.isEmpty() ? "" : page.getFirst().key();
-                    int slash = key.indexOf('/');
-                    if (slash > 0) {
-                        names.add(key.substring(0, slash));
-                    }
-                    // A zero sorts right after a slash, so the next page begins behind this directory.
-                    after.set(slash > 0 ? key.substring(0, slash) + "0" : key);
-                    return !page.isEmpty();
-                }))
-                .thenApply(done -> names);
+        List<Listed> page = list("", "");
+        while (!page.isEmpty()) {
+            String key = page.getFirst().key();
+            int slash = key.indexOf('/');
+            if (slash > 0) {
+                names.add(key.substring(0, slash));
+            }
+            // A zero sorts right after a slash, so the next page begins behind this directory.
+            page = list("", slash > 0 ? key.substring(0, slash) + "0" : key);
+        }
+        return names;
     }
 
     /**
@@ -68,56 +80,44 @@ public record RestoreBucketLister(AsyncObjectStore store) {
      * listing goes to {@code large} instead, and its other keys are skipped. Only a few partitions' keys are in memory at a
      * time.
      */
-    <T> CompletableFuture<List<T>> eachSmallPartition(
-            String clusterId,
-            BiFunction<PartitionId, List<Listed>, CompletableFuture<T>> work,
-            Consumer<PartitionId> large) {
+    <T> List<T> eachSmallPartition(
+            String clusterId, BiFunction<PartitionId, List<Listed>, T> work, Consumer<PartitionId> large) {
         String prefix = clusterId + "/";
         List<T> results = new ArrayList<>();
         Map<PartitionId, List<Listed>> listed = new LinkedHashMap<>();
-        AtomicReference<String> after = new AtomicReference<>("");
-        return AsyncLoops.repeat(() -> store.list(prefix, after.get()).thenCompose(page -> {
-                    addByPartition(prefix, page, listed);
-                    List<PartitionId> complete = new ArrayList<>(listed.keySet());
-                    if (!page.isEmpty()) {
-                        after.set(page.getLast().key());
-                    }
-                    if (!page.isEmpty() && !complete.isEmpty()) {
-                        // The next page may have more of its keys.
-                        PartitionId last = complete.removeLast();
-                        String directory = RemoteObjectKeys.ofPartition(clusterId, last);
-                        if (listed.get(last).size() >= ObjectStore.KEYS_MAX
-                                && after.get().startsWith(directory)) {
-                            listed.remove(last);
-                            large.accept(last);
-                            after.set(RemoteObjectKeys.afterAll(directory));
-                        }
-                    }
-                    return AsyncLoops.each(complete, CONCURRENCY, id -> work.apply(id, listed.get(id)))
-                            .thenApply(found -> {
-                                results.addAll(found);
-                                complete.forEach(listed::remove);
-                                return !page.isEmpty();
-                            });
-                }))
-                .thenApply(done -> results);
+        Function<PartitionId, T> finish = id -> work.apply(id, listed.remove(id));
+        List<Listed> page = list(prefix, "");
+        while (!page.isEmpty()) {
+            addByPartition(prefix, page, listed);
+            String afterKey = page.getLast().key();
+            List<PartitionId> complete = new ArrayList<>(listed.keySet());
+            if (!complete.isEmpty()) {
+                // The next page may have more of its keys.
+                PartitionId last = complete.removeLast();
+                String directory = RemoteObjectKeys.ofPartition(clusterId, last);
+                if (listed.get(last).size() >= ObjectStore.KEYS_MAX && afterKey.startsWith(directory)) {
+                    listed.remove(last);
+                    large.accept(last);
+                    afterKey = RemoteObjectKeys.afterAll(directory);
+                }
+            }
+            results.addAll(Task.each(complete, CONCURRENCY, finish));
+            page = list(prefix, afterKey);
+        }
+        results.addAll(Task.each(List.copyOf(listed.keySet()), CONCURRENCY, finish));
+        return results;
     }
 
     /** Calls {@code work} for all keys of a cluster's partitions, one call at a time, and for one listing at most. */
-    CompletableFuture<Void> eachListing(
-            String clusterId, BiFunction<PartitionId, List<Listed>, CompletableFuture<Void>> work) {
+    void eachListing(String clusterId, BiConsumer<PartitionId, List<Listed>> work) {
         String prefix = clusterId + "/";
-        AtomicReference<String> after = new AtomicReference<>("");
-        return AsyncLoops.repeat(() -> store.list(prefix, after.get()).thenCompose(page -> {
-            if (page.isEmpty()) {
-                return CompletableFuture.completedFuture(false);
-            }
-            after.set(page.getLast().key());
+        List<Listed> page = list(prefix, "");
+        while (!page.isEmpty()) {
             Map<PartitionId, List<Listed>> listed = new LinkedHashMap<>();
             addByPartition(prefix, page, listed);
-            return AsyncLoops.each(List.copyOf(listed.keySet()), 1, id -> work.apply(id, listed.get(id)))
-                    .thenApply(done -> true);
-        }));
+            listed.forEach(work);
+            page = list(prefix, page.getLast().key());
+        }
     }
 
     private static void addByPartition(String prefix, List<Listed> page, Map<PartitionId, List<Listed>> listed) {

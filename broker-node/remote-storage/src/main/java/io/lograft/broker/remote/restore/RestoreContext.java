@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -8,51 +10,41 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The broker components that a restore from remote storage depends on. No step of a restore blocks. Thread-safe.
+ * The broker components that a restore from remote storage depends on. Thread-safe.
  *
- * @param loop the event loop that runs the timers
- * @param work the executor on which the restore continues after each response, because planning takes a while in a
- *     large cluster
+ * @param loop runs the tasks of this package. Planning takes a while in a large cluster, so uploads have another one
  */
 public record RestoreContext(
         Supplier<ClusterImage> image,
         MetadataCommandSubmitter quorum,
         RestoreBucketLister bucket,
         EventLoop loop,
-        Executor work,
         LongSupplier random) {
-    /** Completes on {@code work} after so many milliseconds. */
-    public static LongFunction<CompletableFuture<Void>> pauses(EventLoop loop, Executor work) {
-        return pauseMs -> {
-            CompletableFuture<Void> over = new CompletableFuture<>();
-            loop.schedule(pauseMs, () -> work.execute(() -> over.complete(null)));
-            return over;
-        };
-    }
 
     Clock clock() {
         return loop.clock();
     }
 
     /** Returns metadata that includes every change committed before the call, through any broker. */
-    CompletableFuture<ClusterImage> currentImage() {
-        return accepted(quorum.submit(new MetadataCommand.NoOp())).thenApply(done -> image.get());
+    ClusterImage currentImage() {
+        submit(new MetadataCommand.NoOp());
+        return image.get();
     }
 
-    /** Fails with the quorum's refusal. */
-    CompletableFuture<Void> accepted(CompletableFuture<MetadataCommandReply> response) {
-        return response.thenAcceptAsync(
-                reply -> {
-                    if (!reply.isOk()) {
-                        throw new RequestFailedException(reply.error(), reply.message());
-                    }
-                },
-                work);
+    /** Waits until the quorum has committed a command, and throws its refusal. */
+    void submit(MetadataCommand command) {
+        awaitAccepted(quorum.submit(command));
+    }
+
+    /** Waits for the quorum's reply, and throws a refusal. */
+    static void awaitAccepted(CompletableFuture<MetadataCommandReply> response) {
+        MetadataCommandReply reply = await(response);
+        if (!reply.isOk()) {
+            throw new RequestFailedException(reply.error(), reply.message());
+        }
     }
 }

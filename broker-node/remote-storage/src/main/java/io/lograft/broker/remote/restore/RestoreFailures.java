@@ -6,8 +6,6 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Creates the exceptions of a restore from remote storage. Each message is one line for the operator. */
 public final class RestoreFailures {
@@ -28,14 +26,5 @@ public final class RestoreFailures {
             case ObjectStoreException store -> Optional.of(failed(store.getMessage(), store));
             default -> Optional.empty();
         };
-    }
-
-    /** Waits for a result, for callers that may block. */
-    public static <T> T await(CompletableFuture<T> result) {
-        try {
-            return result.join();
-        } catch (CompletionException failed) {
-            throw of(failed).orElseThrow(() -> failed);
-        }
     }
 }

@@ -1,11 +1,13 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
+import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
@@ -15,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies a restored partition's manifest (the list of its objects in remote storage), with a few of the sub-lists called
@@ -29,7 +30,7 @@ final class RestoreManifestCopier {
     private final RestoreContext context;
     private final RestorableRemoteLogFinder finder;
     private final HeldRecordRecovery heldRecords;
-    private final AsyncMutex objectCopies = new AsyncMutex();
+    private final TaskQueue objectCopies = Task.queue(1);
 
     RestoreManifestCopier(RestoreContext context, RestorableRemoteLogFinder finder, HeldRecordRecovery heldRecords) {
         this.context = context;
@@ -38,46 +39,30 @@ final class RestoreManifestCopier {
     }
 
     /** The pointer to the copy; empty if the source has given up its objects since the plan was made. */
-    CompletableFuture<Optional<RemoteLogRecord>> of(RestorableRemoteLog planned) {
+    Optional<RemoteLogRecord> of(RestorableRemoteLog planned) {
         String own = RemoteObjectKeys.ofPartition(context.image().get().clusterId(), planned.id());
         RemoteObjectKeys keys = new RemoteObjectKeys(own, planned.leaderEpoch());
         return finder.manifests()
                 .onePartition(
                         planned.id(),
-                        selected -> finder.among(selected)
-                                .thenCompose(found -> found.log()
-                                        .map(newest -> copy(newest, selected.keys(), keys)
-                                                .thenApply(Optional::of))
-                                        .orElseGet(() -> completedFuture(Optional.empty()))));
+                        selected -> finder.among(selected).log().map(newest -> copy(newest, selected.keys(), keys)));
     }
 
-    private CompletableFuture<RemoteLogRecord> copy(
-            RestorableRemoteLog log, List<Listed> listed, RemoteObjectKeys keys) {
-        CompletableFuture<RemoteManifest> source =
-                log.manifest(context.bucket()).thenCompose(heldRecords::applyTo);
-        return source.thenCompose(manifest -> copyEntries(
-                        manifest.entries(), entriesToCopy(log, manifest, listed), keys)
-                .thenCompose(entries -> {
-                    RemoteManifest copy = new RemoteManifest(
-                            manifest.id(),
-                            manifest.generation(),
-                            manifest.topic(),
-                            manifest.extent(),
-                            manifest.tombstonesNeededFrom(),
-                            entries);
-                    return put(keys, RemoteObjectKeys.MANIFEST, copy.generation(), RemoteManifestCodec.encode(copy))
-                            .thenApply(copy::pointer);
-                }));
-    }
-
-    private CompletableFuture<List<RemoteObject>> copyEntries(
-            List<RemoteObject> entries, Set<RemoteObject> copied, RemoteObjectKeys keys) {
-        return AsyncLoops.each(entries, RestoreBucketLister.PARTITION_REQUESTS_MAX, entry -> {
-            if (!copied.contains(entry)) {
-                return completedFuture(entry);
-            }
-            return entry.isPage() ? copyPage(entry, keys) : copyObject(entry, keys);
-        });
+    private RemoteLogRecord copy(RestorableRemoteLog log, List<Listed> listed, RemoteObjectKeys keys) {
+        RemoteManifest manifest = heldRecords.applyTo(log.manifest(context.bucket()));
+        Set<RemoteObject> copied = entriesToCopy(log, manifest, listed);
+        List<RemoteObject> entries = Task.each(
+                manifest.entries(),
+                Math.clamp(copied.size(), 1, RestoreBucketLister.PARTITION_REQUESTS_MAX),
+                entry -> copied.contains(entry) ? copyEntry(entry, keys) : entry);
+        RemoteManifest copy = new RemoteManifest(
+                manifest.id(),
+                manifest.generation(),
+                manifest.topic(),
+                manifest.extent(),
+                manifest.tombstonesNeededFrom(),
+                entries);
+        return copy.pointer(put(keys, RemoteObjectKeys.MANIFEST, copy.generation(), RemoteManifestCodec.encode(copy)));
     }
 
     /**
@@ -111,29 +96,33 @@ final class RestoreManifestCopier {
                 && !log.pointer().equals(finder.saved().remote().log(log.id()));
     }
 
-    /** An object is in memory as a whole, so the copies wait for each other. One that is lost keeps its entry. */
-    private CompletableFuture<RemoteObject> copyObject(RemoteObject object, RemoteObjectKeys keys) {
-        return objectCopies.run(() -> RemoteObjectDownloader.unlessLost(store().get(object.key()))
-                .thenCompose(bytes -> bytes.map(whole -> put(keys, RemoteObjectKeys.OBJECT, object.baseOffset(), whole)
-                                .thenApply(object::under))
-                        .orElseGet(() -> completedFuture(object))));
+    /** An object is in memory as a whole, so the copies of objects wait for each other. */
+    private RemoteObject copyEntry(RemoteObject entry, RemoteObjectKeys keys) {
+        return entry.isPage() ? copyPage(entry, keys) : await(objectCopies.supply(() -> copyObject(entry, keys)));
+    }
+
+    /** An object that is lost keeps its entry. */
+    private RemoteObject copyObject(RemoteObject object, RemoteObjectKeys keys) {
+        return awaitUnlessLost(store().get(object.key()))
+                .map(bytes -> object.under(put(keys, RemoteObjectKeys.OBJECT, object.baseOffset(), bytes)))
+                .orElse(object);
     }
 
     /** A page that is lost keeps its entry, so that its readers get an error that names it. */
-    private CompletableFuture<RemoteObject> copyPage(RemoteObject page, RemoteObjectKeys keys) {
-        return RemoteObjectDownloader.unlessLost(context.bucket().downloads().page(page))
-                .thenCompose(found -> found.map(objects -> put(
-                                        keys,
-                                        RemoteObjectKeys.PAGE,
-                                        page.baseOffset(),
-                                        RemoteManifestCodec.encodePage(objects))
-                                .thenApply(key -> RemoteObject.page(key, objects)))
-                        .orElseGet(() -> completedFuture(page)));
+    private RemoteObject copyPage(RemoteObject page, RemoteObjectKeys keys) {
+        Optional<List<RemoteObject>> objects =
+                awaitUnlessLost(context.bucket().downloads().page(page));
+        if (objects.isEmpty()) {
+            return page;
+        }
+        byte[] bytes = RemoteManifestCodec.encodePage(objects.get());
+        return RemoteObject.page(put(keys, RemoteObjectKeys.PAGE, page.baseOffset(), bytes), objects.get());
     }
 
-    private CompletableFuture<String> put(RemoteObjectKeys keys, String kind, long number, byte[] bytes) {
+    private String put(RemoteObjectKeys keys, String kind, long number, byte[] bytes) {
         String key = keys.key(kind, number, context.random().getAsLong());
-        return store().put(key, List.of(ByteBuffer.wrap(bytes))).thenApply(done -> key);
+        await(store().put(key, List.of(ByteBuffer.wrap(bytes))));
+        return key;
     }
 
     private AsyncObjectStore store() {

@@ -1,18 +1,16 @@
 package io.lograft.broker.remote.restore;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
 
+import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.model.FutureErrors;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Selects which of a partition's manifests (lists of its remote objects) to restore from, when the cluster metadata
@@ -47,21 +45,26 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
      * leader's manifest is the committed one. No older generation is taken, as all uploads after it would be lost. For the
      * same reason, a tier keeps the newest manifest if intact objects follow the one that is missing.
      */
-    static CompletableFuture<RestoreManifestSelection> select(RestoreBucketLister bucket, List<Listed> keys) {
+    static RestoreManifestSelection select(RestoreBucketLister bucket, List<Listed> keys) {
         Set<Listed> listing = Set.copyOf(keys);
         List<String> manifests = ofKind(keys, RemoteObjectKeys.MANIFEST).stream()
                 .map(Listed::key)
                 .sorted(OLDEST_FIRST.reversed())
                 .toList();
-        CompletableFuture<RestoreManifestSelection> best =
-                completedFuture(new RestoreManifestSelection(Optional.empty(), Optional.empty()));
+        RestoreManifestSelection best = new RestoreManifestSelection(Optional.empty(), Optional.empty());
         for (String key : manifests) {
             long behind = nameOf(manifests.getFirst()).number() - nameOf(key).number();
-            if (behind < 0 || behind > 1) {
+            if (best.isWhole() || behind < 0 || behind > 1) {
                 break;
             }
-            best = best.thenCompose(
-                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, listing), keys));
+            try {
+                best = best.or(read(bucket, key, listing), keys);
+            } catch (ObjectStoreException failure) {
+                if (!ObjectStoreException.isLoss(failure)) {
+                    throw failure;
+                }
+                best = new RestoreManifestSelection(best.chosen, Optional.of(failure.getMessage()));
+            }
         }
         return best;
     }
@@ -70,18 +73,11 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
         return chosen.filter(log -> log.missing().isEmpty()).isPresent();
     }
 
-    private CompletableFuture<RestoreManifestSelection> or(
-            CompletableFuture<RestorableRemoteLog> other, List<Listed> keys) {
-        return other.thenApply(found -> chosen.filter(log ->
-                                        log.missing().size() <= found.missing().size()
-                                                || hasObjectsBeyond(log, found, keys))
-                                .isPresent()
-                        ? this
-                        : new RestoreManifestSelection(Optional.of(found), unreadable))
-                .exceptionallyCompose(failure -> ObjectStoreException.isLoss(failure)
-                        ? completedFuture(new RestoreManifestSelection(
-                                chosen, Optional.of(FutureErrors.unwrap(failure).getMessage())))
-                        : CompletableFuture.failedFuture(failure));
+    private RestoreManifestSelection or(RestorableRemoteLog older, List<Listed> keys) {
+        boolean staysChosen = chosen.filter(
+                        log -> log.missing().size() <= older.missing().size() || hasObjectsBeyond(log, older, keys))
+                .isPresent();
+        return staysChosen ? this : new RestoreManifestSelection(Optional.of(older), unreadable);
     }
 
     /** The object that begins at the older log's end does not count, because it may be a failed attempt at the missing one. */
@@ -94,36 +90,40 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
                                 && name.number() < newer.pointer().extent().endOffset());
     }
 
-    private static CompletableFuture<RestorableRemoteLog> read(
-            RestoreBucketLister bucket, String key, Set<Listed> listing) {
-        OwnObjects scope = new OwnObjects(key.substring(0, key.lastIndexOf('/') + 1), listing, new AtomicBoolean());
-        return bucket.downloads()
-                .manifestDespiteLostPages(key)
-                .thenCompose(manifest -> new MissingObjectFinder(bucket.downloads(), scope)
-                        .find(manifest.referencedEntries(), RestoreBucketLister.PARTITION_REQUESTS_MAX)
-                        .thenApply(missing -> new RestorableRemoteLog(
-                                manifest.pointer(key),
-                                manifest.topic(),
-                                missing.stream().map(RemoteObject::key).toList(),
-                                !scope.hasSkipped().get(),
-                                Optional.empty())));
+    private static RestorableRemoteLog read(RestoreBucketLister bucket, String key, Set<Listed> listing) {
+        OwnObjects scope = new OwnObjects(key.substring(0, key.lastIndexOf('/') + 1), listing);
+        RemoteManifest manifest = await(bucket.downloads().manifestDespiteLostPages(key));
+        List<RemoteObject> missing = new MissingObjectFinder(bucket.downloads(), scope)
+                .find(manifest.referencedEntries(), RestoreBucketLister.PARTITION_REQUESTS_MAX);
+        return new RestorableRemoteLog(
+                manifest.pointer(key),
+                manifest.topic(),
+                missing.stream().map(RemoteObject::key).toList(),
+                !scope.hasSkipped,
+                Optional.empty());
     }
 
     /** The objects of a cluster that this one was restored from are not in the listing, and its pages list only those. */
-    private record OwnObjects(String directory, Set<Listed> listing, AtomicBoolean hasSkipped)
-            implements MissingObjectFinder.Scope {
+    private static final class OwnObjects implements MissingObjectFinder.Scope {
+        private final String directory;
+        private final Set<Listed> listing;
+        private boolean hasSkipped;
+
+        OwnObjects(String directory, Set<Listed> listing) {
+            this.directory = directory;
+            this.listing = listing;
+        }
+
         @Override
         public boolean includes(RemoteObject entry) {
             boolean isOwn = entry.key().startsWith(directory);
-            if (!isOwn) {
-                hasSkipped.set(true);
-            }
+            hasSkipped |= !isOwn;
             return isOwn;
         }
 
         @Override
-        public CompletableFuture<Set<Listed>> listingAround(RemoteObject object) {
-            return completedFuture(listing);
+        public Set<Listed> listingAround(RemoteObject object) {
+            return listing;
         }
     }
 }

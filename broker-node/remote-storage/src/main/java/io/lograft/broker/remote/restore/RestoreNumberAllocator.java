@@ -1,9 +1,11 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.concurrent.Task;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
@@ -29,32 +31,26 @@ record RestoreNumberAllocator(RestoreBucketLister bucket) {
      *
      * @param since the newest cluster whose jump the backup has; empty if it has none
      */
-    CompletableFuture<Integer> claim(String clusterId, Optional<String> since) {
-        return numberOf(clusterId)
-                .thenCompose(own -> own > 0 ? CompletableFuture.completedFuture(own) : takeNext(clusterId))
-                .thenCompose(own -> since.map(this::numberOf)
-                        .orElse(CompletableFuture.completedFuture(0))
-                        .thenApply(source -> Math.max(1, own - source)));
+    int claim(String clusterId, Optional<String> since) {
+        int claimed = numberOf(clusterId);
+        int own = claimed > 0 ? claimed : takeNext(clusterId);
+        return Math.max(1, own - since.map(this::numberOf).orElse(0));
     }
 
-    private CompletableFuture<Integer> takeNext(String clusterId) {
-        return bucket.directories()
-                .thenCompose(clusters -> AsyncLoops.each(clusters, RestoreBucketLister.CONCURRENCY, this::numberOf))
-                .thenApply(taken -> 1 + taken.stream().reduce(0, Math::max))
-                .thenCompose(next -> bucket.store()
-                        .put(prefix(clusterId) + next, List.of(ByteBuffer.allocate(1)))
-                        .thenApply(stored -> next));
+    private int takeNext(String clusterId) {
+        List<Integer> taken = Task.each(bucket.directories(), RestoreBucketLister.CONCURRENCY, this::numberOf);
+        int next = 1 + taken.stream().reduce(0, Math::max);
+        await(bucket.store().put(prefix(clusterId) + next, List.of(ByteBuffer.allocate(1))));
+        return next;
     }
 
     /** 0 for a cluster that was not restored. */
-    private CompletableFuture<Integer> numberOf(String clusterId) {
+    private int numberOf(String clusterId) {
         String prefix = prefix(clusterId);
-        return bucket.store()
-                .list(prefix, "")
-                .thenApply(keys -> keys.stream()
-                        .map(listed -> listed.key().substring(prefix.length()))
-                        .filter(NUMBER.asMatchPredicate())
-                        .map(Integer::valueOf)
-                        .reduce(0, Math::max));
+        return bucket.list(prefix, "").stream()
+                .map(listed -> listed.key().substring(prefix.length()))
+                .filter(NUMBER.asMatchPredicate())
+                .map(Integer::valueOf)
+                .reduce(0, Math::max);
     }
 }

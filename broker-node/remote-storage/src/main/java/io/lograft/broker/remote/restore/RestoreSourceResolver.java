@@ -7,7 +7,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -20,25 +19,19 @@ import java.util.stream.Collectors;
 record RestoreSourceResolver(Optional<String> ownUrl, RestoreBucketLister bucket) {
 
     /** The id of the cluster. */
-    CompletableFuture<String> find(String url, ClusterImage image) {
+    String find(String url, ClusterImage image) {
         Optional<String> named = namedIn(url);
         Optional<String> begun = image.remote().origin().map(OriginRecord::source);
         if (begun.isPresent() && (named.isEmpty() || named.equals(begun))) {
-            return CompletableFuture.completedFuture(begun.get());
+            return begun.get();
         }
         SortedMap<String, Long> backups = new TreeMap<>();
-        return bucket.directories()
-                .thenApply(ids -> ids.stream()
-                        .filter(id -> !id.equals(image.clusterId())
-                                && named.orElse(id).equals(id))
-                        .toList())
-                .thenCompose(ids -> AsyncLoops.each(
-                        ids,
-                        1,
-                        id -> LoadedClusterBackup.versions(bucket, id)
-                                .thenAccept(
-                                        versions -> versions.forEach(version -> backups.put(id, version.timeMs())))))
-                .thenApply(all -> theOnly(backups, named));
+        for (String id : bucket.directories()) {
+            if (!id.equals(image.clusterId()) && named.orElse(id).equals(id)) {
+                LoadedClusterBackup.versions(bucket, id).forEach(version -> backups.put(id, version.timeMs()));
+            }
+        }
+        return theOnly(backups, named);
     }
 
     private String theOnly(SortedMap<String, Long> backups, Optional<String> named) {

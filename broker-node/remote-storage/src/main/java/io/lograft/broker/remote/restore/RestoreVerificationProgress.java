@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
@@ -9,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,12 +30,11 @@ record RestoreVerificationProgress(int partitionCount, long lostCount, Optional<
             Pattern.compile(".*/verified\\.(\\d{1,9})\\.(\\d{1,18})\\.(?:all|(\\p{XDigit}{32})-(\\d{1,9}))");
 
     /** Returns the furthest stored progress, or empty if the cluster's restore has left nothing to verify. */
-    static CompletableFuture<Optional<RestoreVerificationProgress>> read(AsyncObjectStore store, String clusterId) {
-        return store.listAll(RestoreNumberAllocator.prefix(clusterId))
-                .thenApply(keys -> keys.stream()
-                        .flatMap(listed -> parse(listed.key()).stream())
-                        .max(Comparator.comparing(RestoreVerificationProgress::isComplete)
-                                .thenComparingInt(RestoreVerificationProgress::partitionCount)));
+    static Optional<RestoreVerificationProgress> read(AsyncObjectStore store, String clusterId) {
+        return await(store.listAll(RestoreNumberAllocator.prefix(clusterId))).stream()
+                .flatMap(listed -> parse(listed.key()).stream())
+                .max(Comparator.comparing(RestoreVerificationProgress::isComplete)
+                        .thenComparingInt(RestoreVerificationProgress::partitionCount));
     }
 
     private static Optional<RestoreVerificationProgress> parse(String key) {
@@ -48,8 +48,8 @@ record RestoreVerificationProgress(int partitionCount, long lostCount, Optional<
                 Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2)), next));
     }
 
-    CompletableFuture<Void> save(AsyncObjectStore store, String clusterId) {
-        return store.put(key(clusterId), List.of(ByteBuffer.allocate(1)));
+    void save(AsyncObjectStore store, String clusterId) {
+        await(store.put(key(clusterId), List.of(ByteBuffer.allocate(1))));
     }
 
     String key(String clusterId) {

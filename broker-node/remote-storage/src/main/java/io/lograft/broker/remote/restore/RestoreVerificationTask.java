@@ -1,8 +1,11 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies the old objects that a cluster's restore has not looked at, while the cluster serves. Each run is one
  * {@link InheritedObjectScope}, with a pause before the next. The progress is stored after each partition, so another
- * broker repeats at most one. Owned by: its current run, of which there is one at a time.
+ * broker repeats at most one. Owned by: the restore's loop.
  *
  * <p>It sends one request at a time, and a run ends after 10,000 objects.
  */
@@ -36,11 +39,15 @@ public final class RestoreVerificationTask implements ClusterTask {
     private record Cursor(PartitionId id, long offset, long lostCount) {}
 
     private final RestoreContext context;
+    private final TaskQueue runs;
     private Optional<Cursor> cursor = Optional.empty();
-    private boolean isFinished;
+
+    /** Also read by the loop that starts the runs. */
+    private volatile boolean isFinished;
 
     public RestoreVerificationTask(RestoreContext context) {
         this.context = context;
+        this.runs = new TaskQueue(context.loop(), 1);
     }
 
     /** Returns the pointer of a partition that needs verifying. A restore has checked compacted logs completely. */
@@ -69,69 +76,58 @@ public final class RestoreVerificationTask implements ClusterTask {
 
     @Override
     public CompletableFuture<RunResult> run(ClusterImage image) {
-        if (isFinished) {
-            return completedFuture(RunResult.IDLE);
-        }
-        return RestoreVerificationProgress.read(store(), image.clusterId())
-                .thenCompose(progress -> {
-                    isFinished = progress.map(RestoreVerificationProgress::isComplete)
-                            .orElse(true);
-                    return isFinished ? completedFuture(null) : continueFrom(progress.orElseThrow(), image);
-                })
-                .thenApply(done -> RunResult.DONE);
+        return isFinished ? completedFuture(RunResult.IDLE) : runs.supply(() -> verifySome(image));
     }
 
-    private CompletableFuture<Void> continueFrom(RestoreVerificationProgress progress, ClusterImage image) {
+    private RunResult verifySome(ClusterImage image) {
+        Optional<RestoreVerificationProgress> unfinished =
+                RestoreVerificationProgress.read(store(), image.clusterId()).filter(progress -> !progress.isComplete());
+        isFinished = unfinished.isEmpty();
+        unfinished.ifPresent(progress -> continueFrom(progress, image));
+        return RunResult.DONE;
+    }
+
+    private void continueFrom(RestoreVerificationProgress progress, ClusterImage image) {
         List<PartitionId> remaining = progress.remaining(image);
         if (remaining.isEmpty()) {
-            return replace(
+            replace(
                     progress,
                     new RestoreVerificationProgress(progress.partitionCount(), progress.lostCount(), Optional.empty()));
+            return;
         }
         PartitionId id = remaining.getFirst();
         RemoteLogRecord pointer = image.remote().log(id);
         Cursor from = cursor.filter(begun -> begun.id().equals(id)).orElseGet(() -> new Cursor(id, 0, 0));
-        return check(pointer, from).thenCompose(reached -> {
-            cursor = Optional.of(reached);
-            if (reached.offset() < pointer.extent().endOffset()) {
-                return completedFuture(null);
-            }
-            return replace(
+        Cursor reached = check(pointer, from);
+        cursor = Optional.of(reached);
+        if (reached.offset() >= pointer.extent().endOffset()) {
+            replace(
                     progress,
                     new RestoreVerificationProgress(
                             progress.partitionCount() + 1,
                             progress.lostCount() + reached.lostCount(),
                             remaining.stream().skip(1).findFirst()));
-        });
+        }
     }
 
-    private CompletableFuture<Cursor> check(RemoteLogRecord pointer, Cursor from) {
+    private Cursor check(RemoteLogRecord pointer, Cursor from) {
         long endOffset = pointer.extent().endOffset();
         if (from.offset() >= endOffset) {
-            return completedFuture(from);
+            return from;
         }
-        return RemoteObjectDownloader.unlessLost(
-                        context.bucket().downloads().manifestDespiteLostPages(pointer.manifestKey()))
-                .thenCompose(manifest -> {
-                    List<RemoteObject> entries =
-                            manifest.map(RemoteManifest::entries).orElse(List.of());
-                    if (entries.isEmpty()) {
-                        // A leader that rebuilds a lost manifest opens the objects itself, and reports those that it
-                        // lacks.
-                        long lostCount = manifest.isPresent() ? 0 : report(from.id(), List.of(pointer.manifestKey()));
-                        return completedFuture(new Cursor(from.id(), endOffset, from.lostCount() + lostCount));
-                    }
-                    InheritedObjectScope scope = new InheritedObjectScope(
-                            context.bucket(),
-                            RemoteObjectKeys.ofPartition(image().clusterId(), from.id()),
-                            from.offset());
-                    return new MissingObjectFinder(context.bucket().downloads(), scope)
-                            .find(entries, 1)
-                            .thenApply(lost -> new Cursor(
-                                    from.id(),
-                                    scope.offset(),
-                                    from.lostCount() + report(from.id(), stillNeeded(from.id(), lost))));
-                });
+        RemoteObjectDownloader downloads = context.bucket().downloads();
+        Optional<RemoteManifest> manifest = awaitUnlessLost(downloads.manifestDespiteLostPages(pointer.manifestKey()));
+        List<RemoteObject> entries = manifest.map(RemoteManifest::entries).orElse(List.of());
+        if (entries.isEmpty()) {
+            // A leader that rebuilds a lost manifest opens the objects itself, and reports those that it lacks.
+            long lostCount = manifest.isPresent() ? 0 : report(from.id(), List.of(pointer.manifestKey()));
+            return new Cursor(from.id(), endOffset, from.lostCount() + lostCount);
+        }
+        InheritedObjectScope scope = new InheritedObjectScope(
+                context.bucket(), RemoteObjectKeys.ofPartition(image().clusterId(), from.id()), from.offset());
+        List<RemoteObject> lost = new MissingObjectFinder(downloads, scope).find(entries, 1);
+        return new Cursor(
+                from.id(), scope.offset(), from.lostCount() + report(from.id(), stillNeeded(from.id(), lost)));
     }
 
     /** Records may have expired during the check, or their topic may have been purged. */
@@ -157,12 +153,11 @@ public final class RestoreVerificationTask implements ClusterTask {
         return lost.size();
     }
 
-    private CompletableFuture<Void> replace(RestoreVerificationProgress former, RestoreVerificationProgress next) {
+    private void replace(RestoreVerificationProgress former, RestoreVerificationProgress next) {
         String clusterId = image().clusterId();
-        return next.save(store(), clusterId).thenCompose(saved -> {
-            LOG.info("restore: {}", next.describe(image()));
-            return store().delete(List.of(former.key(clusterId)));
-        });
+        next.save(store(), clusterId);
+        LOG.info("restore: {}", next.describe(image()));
+        await(store().delete(List.of(former.key(clusterId))));
     }
 
     private ClusterImage image() {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Resumes a cluster restore that has made no progress for 30 seconds, because the broker that ran it has probably died.
- * If that broker is still at work, no harm is done: the two brokers only repeat each other's steps. Owned by: the
- * restore's loop.
+ * If that broker is still at work, no harm is done: the two brokers only repeat each other's steps. Owned by: the loop
+ * that runs the cluster's tasks.
  */
 final class StalledRestoreResumeTask implements ClusterTask {
     private static final long ABANDONED_AFTER_MS = 30_000;
@@ -63,7 +63,6 @@ final class StalledRestoreResumeTask implements ClusterTask {
         if (clock.nowMs() - progressMs < ABANDONED_AFTER_MS) {
             return CompletableFuture.completedFuture(RunResult.IDLE);
         }
-        return restore.continueWithoutCaller()
-                .handle((report, logged) -> logged == null ? RunResult.DONE : RunResult.UNFINISHED);
+        return restore.continueWithoutCaller();
     }
 }

@@ -1,7 +1,12 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.legacy.RestoreOutputLossAnalyzer;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
@@ -22,7 +27,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
@@ -30,7 +34,9 @@ import java.util.stream.Collectors;
  * the metadata keep its settings and the location of its data in remote storage, and the coordinators keep its
  * committed offsets. Thread-safe.
  */
-public record TopicRestore(RestoreContext context) {
+public final class TopicRestore {
+    private static final int REQUESTS_MAX = 8;
+
     /** The topic is back by then, and its client must hear of that before it gives the attempt up. */
     private static final long WRITERS_WAIT_MS = 3_000;
 
@@ -44,6 +50,14 @@ public record TopicRestore(RestoreContext context) {
         EXCHANGE
     }
 
+    private final RestoreContext context;
+    private final TaskQueue requests;
+
+    public TopicRestore(RestoreContext context) {
+        this.context = context;
+        this.requests = new TaskQueue(context.loop(), REQUESTS_MAX);
+    }
+
     /**
      * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreFailures#of} for its
      * failures.
@@ -52,28 +66,28 @@ public record TopicRestore(RestoreContext context) {
      */
     public CompletableFuture<RestoreTopicResponse> restore(
             String name, Optional<TopicId> id, String newName, NameConflict conflict) {
+        return requests.supply(() -> undelete(name, id, newName, conflict));
+    }
+
+    private RestoreTopicResponse undelete(String name, Optional<TopicId> id, String newName, NameConflict conflict) {
         if (!newName.equals(name) && ReplacedNames.isReplaced(newName)) {
-            return CompletableFuture.failedFuture(
-                    new RequestFailedException(ErrorCode.INVALID_TOPIC_NAME, ReplacedNames.whyReserved(newName)));
+            throw new RequestFailedException(ErrorCode.INVALID_TOPIC_NAME, ReplacedNames.whyReserved(newName));
         }
         // This broker may not have heard of the deletion yet.
-        return context.currentImage().thenCompose(before -> {
-            TopicId chosen = before.topic(newName.isEmpty() ? name : newName)
-                    .map(TopicImage::id)
-                    .filter(present -> id.equals(Optional.of(present)))
-                    .orElseGet(() -> choose(before, name, id));
-            boolean keepsName = newName.isEmpty() || newName.equals(name);
-            RestoreStep step = new RestoreStep.Undelete(
-                    chosen,
-                    context.random().getAsLong(),
-                    keepsName ? "" : newName,
-                    !before.supports(Feature.RESTORE_EPOCHS)
-                            ? 0
-                            : context.clock().wallMs(),
-                    keepsName && conflict == NameConflict.EXCHANGE && before.supports(Feature.TOPIC_INCARNATIONS));
-            return context.accepted(context.quorum().submit(new MetadataCommand.RestoreFromStorage(step)))
-                    .thenCompose(done -> report(chosen, name, before));
-        });
+        ClusterImage before = context.currentImage();
+        TopicId chosen = before.topic(newName.isEmpty() ? name : newName)
+                .map(TopicImage::id)
+                .filter(present -> id.equals(Optional.of(present)))
+                .orElseGet(() -> choose(before, name, id));
+        boolean keepsName = newName.isEmpty() || newName.equals(name);
+        RestoreStep step = new RestoreStep.Undelete(
+                chosen,
+                context.random().getAsLong(),
+                keepsName ? "" : newName,
+                !before.supports(Feature.RESTORE_EPOCHS) ? 0 : context.clock().wallMs(),
+                keepsName && conflict == NameConflict.EXCHANGE && before.supports(Feature.TOPIC_INCARNATIONS));
+        context.submit(new MetadataCommand.RestoreFromStorage(step));
+        return report(chosen, name, before);
     }
 
     /**
@@ -81,13 +95,15 @@ public record TopicRestore(RestoreContext context) {
      * back from another one, so that a repeated command can finish copying that one's records.
      */
     public CompletableFuture<TopicId> find(String name) {
-        return context.currentImage()
-                .thenApply(image -> image.topic(name)
-                        .filter(topic -> !image.remote().hasRestorable(name)
-                                && !isRestoredLongAgo(topic)
-                                && replacedBy(topic, image).isPresent())
-                        .map(TopicImage::id)
-                        .orElseGet(() -> choose(image, name, Optional.empty())));
+        return requests.supply(() -> {
+            ClusterImage image = context.currentImage();
+            return image.topic(name)
+                    .filter(topic -> !image.remote().hasRestorable(name)
+                            && !isRestoredLongAgo(topic)
+                            && replacedBy(topic, image).isPresent())
+                    .map(TopicImage::id)
+                    .orElseGet(() -> choose(image, name, Optional.empty()));
+        });
     }
 
     private boolean isRestoredLongAgo(TopicImage topic) {
@@ -100,18 +116,19 @@ public record TopicRestore(RestoreContext context) {
 
     /** Ends a deleted topic's delay. {@code guarded} leads to the quorum, unless deletions are turned off. */
     public CompletableFuture<Void> purge(String name, Optional<TopicId> id, MetadataCommandSubmitter guarded) {
-        return context.currentImage().thenCompose(image -> {
-            TopicId chosen = choose(image, name, id);
+        return requests.run(() -> {
+            TopicId chosen = choose(context.currentImage(), name, id);
             // The quorum purges only a topic that has a date.
             var date = new AdvanceDeletedTopic(
                     chosen, AdvanceDeletedTopic.Step.DATED, context.clock().wallMs());
             var purge = new AdvanceDeletedTopic(chosen, AdvanceDeletedTopic.Step.PURGING, 0);
-            return context.accepted(guarded.submit(date)).thenCompose(dated -> context.accepted(guarded.submit(purge)));
+            RestoreContext.awaitAccepted(guarded.submit(date));
+            RestoreContext.awaitAccepted(guarded.submit(purge));
         });
     }
 
     /** Builds the report. The store is not read for a topic that has all its records. */
-    private CompletableFuture<RestoreTopicResponse> report(TopicId id, String name, ClusterImage before) {
+    private RestoreTopicResponse report(TopicId id, String name, ClusterImage before) {
         ClusterImage image = context.image().get();
         TopicImage topic = image.topic(id)
                 .orElseThrow(
@@ -127,18 +144,22 @@ public record TopicRestore(RestoreContext context) {
                         .addNotes("the topic that had the name " + name + " meanwhile is now the read-only topic "
                                 + replaced.name()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
-            return CompletableFuture.completedFuture(report.setIsComplete(true).build());
+            return report.setIsComplete(true).build();
         }
-        CompletableFuture<RestoreTopicResponse> writers = new RestoreOutputLossAnalyzer(before, id, topic.name())
-                .read(context.bucket().store());
-        context.loop()
-                .schedule(
-                        WRITERS_WAIT_MS,
-                        () -> writers.complete(RestoreOutputLossAnalyzer.unknown("remote storage does not answer")));
-        return writers.exceptionally(failure -> RestoreOutputLossAnalyzer.unknown(RestoreFailures.of(failure)
-                        .orElseThrow(() -> new CompletionException(failure))
-                        .getMessage()))
-                .thenApply(found -> report.mergeFrom(found).build());
+        return report.mergeFrom(writersAtRisk(new RestoreOutputLossAnalyzer(before, id, topic.name())))
+                .build();
+    }
+
+    private RestoreTopicResponse writersAtRisk(RestoreOutputLossAnalyzer analyzer) {
+        CompletableFuture<RestoreTopicResponse> writers =
+                analyzer.read(context.bucket().store());
+        try {
+            return Task.awaitUpTo(WRITERS_WAIT_MS, writers)
+                    ? await(writers)
+                    : RestoreOutputLossAnalyzer.unknown("remote storage does not answer");
+        } catch (ObjectStoreException failed) {
+            return RestoreOutputLossAnalyzer.unknown(failed.getMessage());
+        }
     }
 
     private TopicId choose(ClusterImage image, String name, Optional<TopicId> id) {

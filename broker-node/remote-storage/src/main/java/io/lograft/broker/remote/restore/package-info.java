@@ -4,7 +4,8 @@
  * know ({@link io.lograft.broker.remote.restore.ManifestPointerRecovery}). {@code docs/internals/restore.md} has the
  * reasons.
  *
- * <p>Threading: its work blocks, so it runs on threads of its own, or in the command line.
+ * <p>Threading: its procedures are tasks, on a loop of their own or in the command line. A method that returns no future
+ * may wait, so only a task may call it.
  *
  * <p>Reaches the store, the quorum and other brokers only through its arguments.
  */

@@ -42,7 +42,7 @@ final class BackupsTest {
     }
 
     private LoadedClusterBackup newest() {
-        return LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+        return RestoreRig.backupOf(broker, "cluster");
     }
 
     @Test

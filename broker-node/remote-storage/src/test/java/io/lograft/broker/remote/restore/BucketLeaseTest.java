@@ -81,8 +81,15 @@ final class BucketLeaseTest {
         return start(() -> image);
     }
 
-    private static void assertRefused(CompletableFuture<Void> call, String why) {
-        assertThat(call.exceptionNow()).isInstanceOf(ObjectStoreException.class).hasMessageContaining(why);
+    private CompletableFuture<Void> settled(CompletableFuture<Void> call) {
+        original.settle();
+        return call;
+    }
+
+    private void assertRefused(CompletableFuture<Void> call, String why) {
+        assertThat(settled(call).exceptionNow())
+                .isInstanceOf(ObjectStoreException.class)
+                .hasMessageContaining(why);
     }
 
     @Test
@@ -109,11 +116,11 @@ final class BucketLeaseTest {
         assertRefused(copy.delete(objects), "another cluster with this id");
         assertRefused(copy.put("cluster/a", BYTE), "another cluster with this id");
         assertThat(original.store.objects.keySet()).containsAll(objects);
-        assertThat(ofOriginal.delete(objects)).isCompleted();
+        assertThat(settled(ofOriginal.delete(objects))).isCompleted();
 
         isRunning = false;
         original.pass(15_000);
-        assertThat(copy.put("cluster/a", BYTE)).isCompleted();
+        assertThat(settled(copy.put("cluster/a", BYTE))).isCompleted();
         assertThat(RestoreRig.keys(original, BucketLeaseKey.prefix("cluster"), ""))
                 .hasSize(1);
     }
@@ -140,14 +147,14 @@ final class BucketLeaseTest {
         AsyncObjectStore restarted = restartWith(original.image());
         original.pass(70_000);
 
-        assertThat(restarted.delete(objects)).isCompleted();
+        assertThat(settled(restarted.delete(objects))).isCompleted();
     }
 
     @Test
     void aRestartedBrokerIsNoTwin() {
         isRunning = false;
 
-        assertThat(restartWith(original.image()).delete(objects)).isCompleted();
+        assertThat(settled(restartWith(original.image()).delete(objects))).isCompleted();
     }
 
     @Test
@@ -159,7 +166,7 @@ final class BucketLeaseTest {
         assertRefused(second.delete(objects), "cluster/lease/");
 
         original.pass(11_000);
-        assertThat(second.delete(objects)).isCompleted();
+        assertThat(settled(second.delete(objects))).isCompleted();
     }
 
     @Test
@@ -170,6 +177,6 @@ final class BucketLeaseTest {
         original.pass(2 * DELAY_MS);
 
         assertRefused(second.delete(objects), "third/lease/");
-        assertThat(second.delete(List.of("second/a"))).isCompleted();
+        assertThat(settled(second.delete(List.of("second/a")))).isCompleted();
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.TestTasks.inTask;
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static io.lograft.broker.remote.restore.RestoreRig.keys;
@@ -122,18 +123,16 @@ final class LostClusterTest {
     private ClusterRestore restore() {
         GroupOffsetRestorer coordinators = new GroupOffsetRestorer() {
             @Override
-            public CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> saved) {
+            public void commit(String group, List<BackedUpGroupOffset> saved) {
                 if (refusals.containsKey(group)) {
-                    return CompletableFuture.failedFuture(
-                            new RequestFailedException(refusals.get(group), "it is refused"));
+                    throw new RequestFailedException(refusals.get(group), "it is refused");
                 }
                 offsets.put(group, saved.getFirst().offset());
-                return CompletableFuture.completedFuture(null);
             }
 
             @Override
-            public CompletableFuture<Void> start(String queue, List<BackedUpGroupOffset> saved) {
-                return commit("queue " + queue, saved);
+            public void start(String queue, List<BackedUpGroupOffset> saved) {
+                commit("queue " + queue, saved);
             }
         };
         return new ClusterRestore(
@@ -412,8 +411,7 @@ final class LostClusterTest {
     void aRestoredClusterHasItsSourcesPointAndSchemasUntilItHasSavedItsOwn() {
         run(from(URL));
 
-        LoadedClusterBackup backup =
-                LoadedClusterBackup.read(RestoreRig.bucket(second), "second").join();
+        LoadedClusterBackup backup = RestoreRig.backupOf(second, "second");
 
         assertThat(backup.point().content().orElseThrow().queues())
                 .extracting(BackedUpGroupOffset::offset)
@@ -430,9 +428,7 @@ final class LostClusterTest {
 
         assertThat(run(from(URL)).getWasComplete()).isTrue();
 
-        ClusterImage saved = LoadedClusterBackup.read(RestoreRig.bucket(second), "second")
-                .join()
-                .image();
+        ClusterImage saved = RestoreRig.backupOf(second, "second").image();
         assertThat(saved.topic("orders")).isPresent();
     }
 
@@ -606,10 +602,8 @@ final class LostClusterTest {
         run(from(URL));
         RestoreBucketLister bucket = RestoreRig.bucket(second);
 
-        RestoreManifestSelection selection = bucket.store()
-                .listAll(RemoteObjectKeys.ofPartition("second", ORDERS))
-                .thenCompose(listed -> RestoreManifestSelection.select(bucket, listed))
-                .join();
+        RestoreManifestSelection selection = inTask(() -> RestoreManifestSelection.select(
+                bucket, bucket.listAll(RemoteObjectKeys.ofPartition("second", ORDERS))));
 
         assertThat(selection.chosen().orElseThrow().isVerified()).isFalse();
     }

@@ -7,6 +7,7 @@ import static io.lograft.broker.remote.restore.RestoreRig.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.OldTieredHistory;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
@@ -65,12 +66,12 @@ final class RestoreGrowthTest {
     private RestoreClusterResponse restore(RestoreClusterRequest.Builder request) {
         GroupOffsetRestorer noGroups = new GroupOffsetRestorer() {
             @Override
-            public CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> saved) {
+            public void commit(String group, List<BackedUpGroupOffset> saved) {
                 throw new AssertionError("the backup has no group");
             }
 
             @Override
-            public CompletableFuture<Void> start(String queue, List<BackedUpGroupOffset> saved) {
+            public void start(String queue, List<BackedUpGroupOffset> saved) {
                 throw new AssertionError("the backup has no queue");
             }
         };
@@ -117,12 +118,15 @@ final class RestoreGrowthTest {
         RestoreBucketLister bucket = new RestoreBucketLister(
                 new ThreadedAsyncObjectStore(original.store, requests::add, new ThreadedAsyncObjectStore.Counts()));
 
-        var found = new RestorableRemoteLogFinder(bucket, original.image(), original.wallMs()).all();
+        var found = new TaskQueue(original.loop(), 1)
+                .supply(() -> new RestorableRemoteLogFinder(bucket, original.image(), original.wallMs()).all());
+        original.settle();
         // One more listing shows that the cluster has no other partition.
         for (int round = 0; round < 5 + 1; round++) {
             for (int count = requests.size(); count > 0; count--) {
                 requests.remove().run();
             }
+            original.settle();
         }
 
         assertThat(found).isDone();
@@ -213,7 +217,7 @@ final class RestoreGrowthTest {
 
         RestoreVerificationTask first = new RestoreVerificationTask(RestoreRig.context(second));
         second.store.calls.clear();
-        first.run(second.image()).join();
+        RestoreRig.outcome(second, first.run(second.image()));
 
         assertThat(second.store.calls).hasSizeLessThan(100);
         assertThat(restore(from("cluster")).getNotesList())
@@ -221,7 +225,7 @@ final class RestoreGrowthTest {
 
         RestoreVerificationTask successor = new RestoreVerificationTask(RestoreRig.context(second));
         for (int run = 0; run < 3; run++) {
-            successor.run(second.image()).join();
+            RestoreRig.outcome(second, successor.run(second.image()));
         }
 
         assertThat(restore(from("cluster")).getNotesList())
@@ -229,9 +233,7 @@ final class RestoreGrowthTest {
                 .asString()
                 .contains("all partitions are verified, and 3 objects are missing");
         second.store.calls.clear();
-        new RestoreVerificationTask(RestoreRig.context(second))
-                .run(second.image())
-                .join();
+        RestoreRig.outcome(second, new RestoreVerificationTask(RestoreRig.context(second)).run(second.image()));
         assertThat(second.store.calls).as("after a restart").hasSizeLessThanOrEqualTo(2);
     }
 
@@ -243,6 +245,7 @@ final class RestoreGrowthTest {
         RestoreRig.backUp(second, List.of());
         second.pass(5_000);
         var cleanup = new FormerClusterObjectCleaner(RestoreRig.context(second), 0).run(second.image());
+        second.settle();
 
         for (int pauses = 0; !cleanup.isDone(); pauses++) {
             assertThat(pauses).isLessThan(objectCount / 900 + 5);

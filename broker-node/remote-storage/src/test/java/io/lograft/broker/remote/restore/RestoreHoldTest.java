@@ -159,14 +159,13 @@ final class RestoreHoldTest {
         fresh.store.objects.putAll(lost.broker.store.objects);
         GroupOffsetRestorer coordinators = new GroupOffsetRestorer() {
             @Override
-            public CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> saved) {
+            public void commit(String group, List<BackedUpGroupOffset> saved) {
                 cluster.groups.addAll(saved);
-                return completedFuture(null);
             }
 
             @Override
-            public CompletableFuture<Void> start(String queue, List<BackedUpGroupOffset> saved) {
-                return commit(queue, saved);
+            public void start(String queue, List<BackedUpGroupOffset> saved) {
+                commit(queue, saved);
             }
         };
         ClusterRestore restore = new ClusterRestore(

@@ -125,7 +125,7 @@ final class RestorePointsTest {
     }
 
     private LoadedClusterBackup backup() {
-        return LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+        return RestoreRig.backupOf(broker, "cluster");
     }
 
     private RestorePoint newest() {

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import static io.lograft.broker.concurrent.TestTasks.inTask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.ClusterTaskRunner;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assertions;
@@ -92,19 +94,27 @@ final class RestoreRig {
                 command -> broker.dropsCommand.test(command)
                         ? CompletableFuture.failedFuture(RestoreFailures.failed("the broker has died"))
                         : CompletableFuture.completedFuture(broker.submit(command)),
-                RestoreBucketLister.retrying(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
+                RestoreBucketLister.retrying(calls(broker), broker.loop()::delay),
                 broker.loop(),
-                Runnable::run,
                 new Random(broker.nowMs())::nextLong);
     }
 
     /** Lets time pass until a restore has its result. */
     static <T> T outcome(TieredBroker broker, CompletableFuture<T> restore) {
+        broker.settle();
         for (int turns = 0; turns < 1_000 && !restore.isDone(); turns++) {
             broker.pass(100);
         }
         assertThat(restore).isDone();
-        return RestoreFailures.await(restore);
+        try {
+            return restore.join();
+        } catch (CompletionException failed) {
+            throw RestoreFailures.of(failed).orElseThrow(() -> failed);
+        }
+    }
+
+    static LoadedClusterBackup backupOf(TieredBroker broker, String clusterId) {
+        return inTask(() -> LoadedClusterBackup.read(bucket(broker), clusterId));
     }
 
     static BackupContext backupContext(TieredBroker broker) {

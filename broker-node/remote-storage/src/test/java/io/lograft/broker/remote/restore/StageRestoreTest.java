@@ -82,7 +82,7 @@ final class StageRestoreTest {
 
     private OffsetRestorePlan plan(RemoteExtent input, RemoteExtent output) {
         LoadedClusterBackup backup =
-                LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+                RestoreRig.backupOf(broker, "cluster");
         ClusterRestorePlan topics = new ClusterRestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
         extents.put(INPUT, input);
@@ -153,7 +153,7 @@ final class StageRestoreTest {
         }
 
         LoadedClusterBackup backup =
-                LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+                RestoreRig.backupOf(broker, "cluster");
         assertThat(backup.groups().stages().getFirst().checkpoints()).hasSizeBetween(10, 33);
         assertThat(restoredOffset(2)).isEqualTo(2);
         assertThat(restoredOffset(100)).isBetween(95L, 100L);

@@ -211,15 +211,14 @@ final class TopicRestoreTest {
 
     @Test
     void aStoreThatHangsDoesNotHoldUpTheReport() {
-        RestoreContext real = restore.context();
+        RestoreContext real = RestoreRig.context(broker);
         AsyncObjectStore hanging =
                 new ThreadedAsyncObjectStore(broker.store, broker.stalled::add, new ThreadedAsyncObjectStore.Counts());
         RestoreContext context = new RestoreContext(
                 real.image(),
                 real.quorum(),
-                RestoreBucketLister.retrying(hanging, RestoreContext.pauses(real.loop(), real.work())),
+                RestoreBucketLister.retrying(hanging, real.loop()::delay),
                 real.loop(),
-                real.work(),
                 real.random());
         var report =
                 new TopicRestore(context).restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE);

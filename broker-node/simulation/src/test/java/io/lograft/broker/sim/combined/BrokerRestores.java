@@ -86,13 +86,12 @@ final class BrokerRestores {
                 broker.ledParts(new PagedOffsetCollector(groups, coordinated)),
                 Optional.of(backups.points()),
                 peers);
+        EventLoop restoreLoop = process.threads().taskLoop("restore-tasks", loop.clock());
         RestoreContext context = new RestoreContext(
                 session::image,
                 session::submit,
-                RestoreBucketLister.retrying(
-                        run.mistake().forRestores(store, run.objects()), RestoreContext.pauses(loop, work)),
-                loop,
-                work,
+                RestoreBucketLister.retrying(run.mistake().forRestores(store, run.objects()), restoreLoop::delay),
+                restoreLoop,
                 run.world()::nextLong);
         topics = new TopicRestore(context);
         clusters = new ClusterRestore(

@@ -118,7 +118,7 @@ final class CombinedBroker {
         facts = new MetadataImageLookup(session::image);
         barrier = () -> session.barrier().thenAccept(index -> {});
 
-        remoteLoop = process.threads().loop("remote", member.clocks());
+        remoteLoop = process.threads().taskLoop("remote", member.clocks());
         tasks = new ClusterTaskRunner(process.brokerId(), session::image, remoteLoop, BrokerMetrics.NONE);
         BucketLease lease = new BucketLease(
                 session::registration,
