@@ -1,6 +1,11 @@
 package io.lograft.broker.remote.backup;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
@@ -18,7 +23,6 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
-import io.lograft.model.FutureErrors;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +53,9 @@ public final class RestorePointWriter implements ClusterTask {
     private static final long DISK_WAIT_MS_MAX = 60_000;
     private static final int KEPT = 3;
     private static final int CALLERS_MAX = 32;
+
+    /** An attempt that was replaced may still wait for its last step. */
+    private static final int ATTEMPTS_MAX = 4;
 
     /**
      * The cluster services that the writer uses. Each future eventually completes, and a failure is retried.
@@ -100,7 +107,17 @@ public final class RestorePointWriter implements ClusterTask {
         void run() throws IOException;
     }
 
+    /** Ends the work of an attempt until the next tick. */
+    private static final class Interruption extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Interruption(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
     private final BackupContext context;
+    private final TaskQueue attempts;
     private final PointSources sources;
     private final MetadataBackupWriter metadata;
     private final long intervalMs;
@@ -124,6 +141,7 @@ public final class RestorePointWriter implements ClusterTask {
 
     RestorePointWriter(BackupContext context, PointSources sources, MetadataBackupWriter metadata, long intervalMs) {
         this.context = context;
+        this.attempts = new TaskQueue(context.loop(), ATTEMPTS_MAX);
         this.sources = sources;
         this.metadata = metadata;
         this.intervalMs = intervalMs;
@@ -267,7 +285,7 @@ public final class RestorePointWriter implements ClusterTask {
         return context.loop().clock().nowMs();
     }
 
-    /** The work on one draft. It waits for one thing at a time. After a failure, the next tick continues it. */
+    /** The work on one draft. A task takes it as far as it can. After a failure, the next tick starts another. */
     private final class Attempt {
         private final RestorePointBuilder draft = new RestorePointBuilder();
         private final RestorePointEncoder encoder =
@@ -279,16 +297,13 @@ public final class RestorePointWriter implements ClusterTask {
         private long order = Long.MAX_VALUE;
 
         private RestorePointBlockedReason blockedReason = RestorePointBlockedReason.CONTROLLER;
-        private boolean isWaiting;
+        private boolean hasTask;
 
         /** The last work that was begun. The encoder is in use only until that is over. */
         private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
 
         /** The encoder has failed or hangs, so only a new attempt can succeed. Also set on the encoder's thread. */
         private volatile boolean isBroken;
-
-        /** When the work that is awaited counts as hanging. Only work on the file has such a limit. */
-        private long hangsAtMs = Long.MAX_VALUE;
 
         private long delayedSinceMs = begunMs;
 
@@ -302,59 +317,73 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         void proceed() {
-            if (isWaiting && !isBroken && nowMs() >= hangsAtMs) {
-                markBroken("its disk does not answer");
-            }
-            if (context.image().get().remote().isBeingRestored()) {
-                blockedReason = RestorePointBlockedReason.RESTORE;
-            } else if (isBroken) {
-                blockedReason = RestorePointBlockedReason.DISK;
-            } else if (!isWaiting && draft.hasGroupOffsets()) {
-                encodePage();
-            } else if (!isWaiting) {
-                await(
-                        sources.barrier().get(),
-                        RestorePointBlockedReason.CONTROLLER,
-                        () -> advance(context.image().get()));
+            if (mayContinue() && !hasTask) {
+                hasTask = true;
+                attempts.execute(() -> {
+                    try {
+                        collect().ifPresent(this::save);
+                    } catch (Interruption interruption) {
+                        LOG.debug("the restore point waits, because {}", interruption.getMessage());
+                    }
+                    hasTask = false;
+                });
             }
         }
 
-        private void advance(ClusterImage image) {
-            order = Math.min(order, image.index());
-            RestorePointBuilder.Step step = draft.advance(image);
-            if (step == RestorePointBuilder.Step.UPLOADS && !requestsUploads) {
-                requestsUploads = draft.isWorthUploads(saved.draft, begunMs + intervalMs - saved.begunMs);
+        private boolean mayContinue() {
+            boolean isRestoring = context.image().get().remote().isBeingRestored();
+            if (isRestoring || isBroken) {
+                blockedReason = isRestoring ? RestorePointBlockedReason.RESTORE : RestorePointBlockedReason.DISK;
             }
-            if (step == RestorePointBuilder.Step.COMPLETE) {
-                save(image);
-            } else if (step == RestorePointBuilder.Step.UPLOADS && !requestsUploads) {
-                endAttempt();
-            } else {
+            return !isRestoring && !isBroken;
+        }
+
+        /** Asks the leaders for offsets and uploads while that helps. Returns the metadata of a draft that is complete. */
+        private Optional<ClusterImage> collect() {
+            while (equals(running) && mayContinue()) {
+                if (draft.hasGroupOffsets()) {
+                    List<BackedUpGroupOffset> offsets = draft.takeGroupOffsets();
+                    awaitFile(() -> encoder.addGroups(offsets));
+                    continue;
+                }
+                awaitStep(sources.barrier().get(), RestorePointBlockedReason.CONTROLLER);
+                ClusterImage image = context.image().get();
+                order = Math.min(order, image.index());
+                RestorePointBuilder.Step step = draft.advance(image);
+                if (step == RestorePointBuilder.Step.COMPLETE) {
+                    return Optional.of(image);
+                }
+                if (step == RestorePointBuilder.Step.UPLOADS && !isWorthUploads()) {
+                    endAttempt();
+                    break;
+                }
                 queryLeaders();
+                if (draft.blockedReason().isPresent() && !draft.hasGroupOffsets()) {
+                    break;
+                }
             }
+            return Optional.empty();
+        }
+
+        private boolean isWorthUploads() {
+            requestsUploads =
+                    requestsUploads || draft.isWorthUploads(saved.draft, begunMs + intervalMs - saved.begunMs);
+            return requestsUploads;
         }
 
         private void queryLeaders() {
             blockedReason = draft.blockedReason().orElseThrow();
-            CompletableFuture<?>[] responses = draft.queries().entrySet().stream()
-                    .map(requested -> sources.leaders()
-                            .apply(requested.getKey(), requested.getValue())
-                            .thenAcceptAsync(parts -> parts.forEach(draft::onResponse), context.loop()))
-                    .toArray(CompletableFuture[]::new);
-            await(CompletableFuture.allOf(responses), blockedReason, () -> {
-                if (draft.blockedReason().isEmpty() || draft.hasGroupOffsets()) {
-                    proceed();
-                }
-            });
-        }
-
-        private void encodePage() {
-            List<BackedUpGroupOffset> offsets = draft.takeGroupOffsets();
-            awaitFile(() -> encoder.addGroups(offsets), this::proceed);
+            awaitStep(
+                    Futures.all(draft.queries().entrySet().stream()
+                            .map(requested -> sources.leaders()
+                                    .apply(requested.getKey(), requested.getValue())
+                                    .thenAcceptAsync(parts -> parts.forEach(draft::onResponse), context.loop()))
+                            .toList()),
+                    blockedReason);
         }
 
         /** Any failure ends the attempt, because the draft no longer has the offsets that the file may lack. */
-        private void awaitFile(FileWork work, Runnable then) {
+        private void awaitFile(FileWork work) {
             Runnable unchecked = () -> {
                 try {
                     work.run();
@@ -363,15 +392,17 @@ public final class RestorePointWriter implements ClusterTask {
                 }
             };
             // Unlike runAsync, this also turns a refusal of the executor into a failed future.
-            CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null)
-                    .thenRunAsync(unchecked, context.encoders())
-                    .whenComplete((done, failure) -> {
-                        if (failure != null) {
-                            markBroken(FutureErrors.unwrap(failure).toString());
-                        }
-                    });
-            await(outcome, RestorePointBlockedReason.DISK, then);
-            hangsAtMs = nowMs() + DISK_WAIT_MS_MAX;
+            CompletableFuture<Void> outcome =
+                    CompletableFuture.completedFuture(null).thenRunAsync(unchecked, context.encoders());
+            begin(outcome, RestorePointBlockedReason.DISK);
+            if (!Task.awaitUpTo(DISK_WAIT_MS_MAX, outcome)) {
+                markBroken("its disk does not answer");
+                throw new Interruption(RestorePointBlockedReason.DISK.text());
+            }
+            if (outcome.isCompletedExceptionally()) {
+                markBroken(outcome.exceptionNow().toString());
+            }
+            finish(outcome, RestorePointBlockedReason.DISK);
         }
 
         private void markBroken(String reason) {
@@ -382,23 +413,14 @@ public final class RestorePointWriter implements ClusterTask {
         /** The point comes last, so that the store has its topics, and the schemas of its records. */
         private void save(ClusterImage image) {
             if (image.topic(InternalTopic.SCHEMAS.topicName()).isPresent()) {
-                await(sources.schemas().save(), RestorePointBlockedReason.SCHEMAS, this::saveMetadata);
-            } else {
-                saveMetadata();
+                awaitStep(sources.schemas().save(), RestorePointBlockedReason.SCHEMAS);
             }
-        }
-
-        private void saveMetadata() {
-            await(metadata.save(), RestorePointBlockedReason.STORE, this::forceFile);
-        }
-
-        /** This is a step of its own, because later points queue behind a save that hangs. */
-        private void forceFile() {
+            awaitStep(metadata.save(), RestorePointBlockedReason.STORE);
+            // This is a step of its own, because later points queue behind a save that hangs.
             if (encoder.hasFile()) {
-                awaitFile(encoder::force, this::savePoint);
-            } else {
-                savePoint();
+                awaitFile(encoder::force);
             }
+            savePoint();
         }
 
         private void savePoint() {
@@ -409,20 +431,16 @@ public final class RestorePointWriter implements ClusterTask {
                     && draft.groupCount() == 0
                     && point.queues().isEmpty();
             List<?> content = isEmpty || metadata.savedMs() == 0 ? List.of() : List.of(point, draft.groupsHash());
-            await(
-                    writer.saveParts(content, order, wallMs, timeMs -> encode(point)),
-                    RestorePointBlockedReason.STORE,
-                    () -> {
-                        saved = this;
-                        announceAtMs = nowMs();
-                        endAttempt();
-                        publish();
-                        int queueCount =
-                                BackedUpGroupOffset.byGroup(point.queues()).size();
-                        completeCallers(
-                                caller -> caller.number() <= number,
-                                new PointOutcome.Saved(draft.groupCount(), queueCount, wallMs));
-                    });
+            awaitStep(
+                    writer.saveParts(content, order, wallMs, timeMs -> encode(point)), RestorePointBlockedReason.STORE);
+            saved = this;
+            announceAtMs = nowMs();
+            endAttempt();
+            publish();
+            int queueCount = BackedUpGroupOffset.byGroup(point.queues()).size();
+            completeCallers(
+                    caller -> caller.number() <= number,
+                    new PointOutcome.Saved(draft.groupCount(), queueCount, wallMs));
         }
 
         private List<ByteBuffer> encode(RestorePoint withoutGroups) {
@@ -453,22 +471,28 @@ public final class RestorePointWriter implements ClusterTask {
                     context.encoders());
         }
 
+        private void awaitStep(CompletableFuture<?> work, RestorePointBlockedReason cause) {
+            begin(work, cause);
+            finish(work, cause);
+        }
+
         /** {@code cause} is shown only if the work fails or is slow, so that the shown cause of a long wait is steady. */
-        private void await(CompletableFuture<?> work, RestorePointBlockedReason cause, Runnable then) {
-            isWaiting = true;
-            hangsAtMs = Long.MAX_VALUE;
+        private void begin(CompletableFuture<?> work, RestorePointBlockedReason cause) {
             lastWork = work;
             context.loop().schedule(SLOW_MS, () -> blockedReason = work.isDone() ? blockedReason : cause);
-            var unused = work.whenComplete((done, failure) -> context.loop().execute(() -> {
-                isWaiting = false;
-                if (failure != null) {
-                    blockedReason = cause;
-                    LOG.debug("the restore point waits, because {}: {}", cause.text(), failure.toString());
-                } else if (equals(running)
-                        && origin.equals(context.image().get().remote().origin())) {
-                    then.run();
-                }
-            }));
+        }
+
+        private void finish(CompletableFuture<?> work, RestorePointBlockedReason cause) {
+            try {
+                await(work);
+            } catch (RuntimeException failure) {
+                blockedReason = cause;
+                throw new Interruption(cause.text() + ": " + failure);
+            }
+            if (!equals(running)
+                    || !origin.equals(context.image().get().remote().origin())) {
+                throw new Interruption("it is outdated");
+            }
         }
     }
 }

@@ -1,8 +1,11 @@
 package io.lograft.broker.remote.backup;
 
+import static io.lograft.broker.concurrent.Task.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.cluster.ClusterTask.RunResult;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
@@ -29,15 +32,13 @@ public final class RotatingBackupWriter {
     private final BackupContext context;
     private final String directory;
     private final int keptCount;
+    private final TaskQueue operations;
 
     /** The keys in the directory, ascending; null if they have to be listed. */
     private List<String> keys;
 
     /** The content of the newest backup; null if it is not known. */
     private List<?> saved;
-
-    /** Completes when the last backup is over, with or without success. */
-    private CompletableFuture<?> lastOperation = completedFuture(null);
 
     private long savedMs;
     private long changedSinceMs = Long.MAX_VALUE;
@@ -47,6 +48,7 @@ public final class RotatingBackupWriter {
         this.context = context;
         this.directory = directory;
         this.keptCount = keptCount;
+        this.operations = new TaskQueue(context.loop(), 1);
     }
 
     /** Returns true if backups may be written. A half-restored cluster would only be a second, useless one to restore from. */
@@ -71,8 +73,11 @@ public final class RotatingBackupWriter {
      * @param bytesAt encodes the backup of a time, on another thread
      */
     public CompletableFuture<RunResult> offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
-        if (!lastOperation.isDone()) {
+        if (!operations.isIdle()) {
             return completedFuture(RunResult.UNFINISHED);
+        }
+        if (content.equals(saved)) {
+            return completedFuture(RunResult.DONE);
         }
         return save(content, order, context.loop().clock().wallMs(), bytesAt)
                 .handle((done, logged) -> logged == null ? RunResult.DONE : RunResult.UNFINISHED);
@@ -88,21 +93,11 @@ public final class RotatingBackupWriter {
     /** Saves like {@link #save} a backup that is not in one array. */
     CompletableFuture<Void> saveParts(
             List<?> content, long order, long wallMs, LongFunction<List<ByteBuffer>> partsAt) {
-        CompletableFuture<Void> saving = lastOperation.thenCompose(free -> {
-            if (content.equals(saved)) {
-                return completedFuture(null);
+        return operations.run(() -> {
+            if (!content.equals(saved)) {
+                prune(write(content, order, wallMs, partsAt));
             }
-            changedSinceMs = Math.min(changedSinceMs, context.loop().clock().nowMs());
-            return listed().thenComposeAsync(
-                            before -> content.isEmpty() && before.isEmpty()
-                                    ? completedFuture(before)
-                                    : write(before, next(before, order, wallMs), partsAt),
-                            context.encoders())
-                    .handleAsync((after, failure) -> written(content, after, failure), context.loop())
-                    .thenCompose(pruned -> pruned);
         });
-        lastOperation = saving.exceptionally(logged -> null);
-        return saving;
     }
 
     /** Forces the next backup to be written even if its content is unchanged. */
@@ -113,27 +108,21 @@ public final class RotatingBackupWriter {
 
     /** Learns the time of the newest backup, which another broker may have written. */
     void loadLastBackupTime() {
-        lastOperation = lastOperation
-                .thenCompose(free -> listed())
-                .handleAsync(
-                        (found, failure) -> {
-                            if (failure == null) {
-                                updateSavedTime(found);
-                            } else {
-                                warn("cannot list the backups", failure);
-                            }
-                            return null;
-                        },
-                        context.loop());
+        operations.execute(() -> {
+            try {
+                updateSavedTime(listed());
+            } catch (ObjectStoreException failure) {
+                warn("cannot list the backups", failure);
+            }
+        });
     }
 
-    private CompletableFuture<List<String>> listed() {
+    private List<String> listed() {
         return keys != null
-                ? completedFuture(keys)
-                : context.store()
-                        .listAll(directory)
-                        .thenApply(found ->
-                                found.stream().map(ObjectStore.Listed::key).toList());
+                ? keys
+                : await(context.store().listAll(directory)).stream()
+                        .map(ObjectStore.Listed::key)
+                        .toList();
     }
 
     /** Sorts after the other backups of its order, even if the clock has gone back. */
@@ -146,36 +135,43 @@ public final class RotatingBackupWriter {
         return new BackupObjectKeys.Version(directory, order, timeMs);
     }
 
-    private CompletableFuture<List<String>> write(
-            List<String> before, BackupObjectKeys.Version version, LongFunction<List<ByteBuffer>> partsAt) {
-        List<String> after = new ArrayList<>(before);
-        after.add(version.key());
-        after.sort(null);
-        return context.store()
-                .put(version.key(), partsAt.apply(version.timeMs()))
-                .thenApply(done -> after);
+    /** Writes a backup, and returns the keys of the directory. */
+    private List<String> write(List<?> content, long order, long wallMs, LongFunction<List<ByteBuffer>> partsAt) {
+        changedSinceMs = Math.min(changedSinceMs, context.loop().clock().nowMs());
+        try {
+            List<String> present = new ArrayList<>(listed());
+            if (!content.isEmpty() || !present.isEmpty()) {
+                BackupObjectKeys.Version version = next(present, order, wallMs);
+                List<ByteBuffer> parts = Task.offload(context.encoders(), () -> partsAt.apply(version.timeMs()));
+                await(context.store().put(version.key(), parts));
+                present.add(version.key());
+                present.sort(null);
+            }
+            saved = content;
+            updateSavedTime(present);
+            changedSinceMs = Long.MAX_VALUE;
+            return present;
+        } catch (RuntimeException failure) {
+            // The write may have taken place nevertheless.
+            invalidate();
+            warn("cannot write a backup", failure);
+            throw failure;
+        }
     }
 
-    private CompletableFuture<Void> written(List<?> content, List<String> after, Throwable failure) {
-        if (failure != null) {
-            // The write may have taken place nevertheless.
-            saved = null;
-            end(null, "cannot write a backup", failure);
-            return CompletableFuture.failedFuture(failure);
-        }
-        saved = content;
-        updateSavedTime(after);
-        changedSinceMs = Long.MAX_VALUE;
+    private void prune(List<String> present) {
         // The backups of restored metadata must not push out those from before the loss, which may know more.
-        List<String> old = context.image().get().deletionGate().allows(Deletion.BACKUPS) ? outdated(after) : List.of();
-        CompletableFuture<Void> pruned =
-                old.isEmpty() ? completedFuture(null) : context.store().delete(old);
-        return pruned.handleAsync(
-                (done, refusal) -> {
-                    end(after.subList(old.size(), after.size()), "cannot delete old backups", refusal);
-                    return null;
-                },
-                context.loop());
+        List<String> old =
+                context.image().get().deletionGate().allows(Deletion.BACKUPS) ? outdated(present) : List.of();
+        try {
+            if (!old.isEmpty()) {
+                await(context.store().delete(old));
+            }
+            keys = List.copyOf(present.subList(old.size(), present.size()));
+        } catch (ObjectStoreException refusal) {
+            keys = null;
+            warn("cannot delete old backups", refusal);
+        }
     }
 
     private void updateSavedTime(List<String> present) {
@@ -189,14 +185,6 @@ public final class RotatingBackupWriter {
                 .toList();
         int count = whole.size() <= keptCount ? 0 : all.indexOf(whole.get(whole.size() - keptCount));
         return List.copyOf(all.subList(0, Math.min(count, ObjectStore.KEYS_MAX)));
-    }
-
-    private void end(List<String> left, String message, Throwable failure) {
-
-        keys = failure == null ? List.copyOf(left) : null;
-        if (failure != null) {
-            warn(message, failure);
-        }
     }
 
     public void warn(String message, Throwable failure) {

@@ -1,8 +1,9 @@
 package io.lograft.broker.remote.backup;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.metadata.image.ClusterImage;
@@ -32,6 +33,10 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
     private record Confirmed<S>(S state, long index) {}
 
     private final BackupContext context;
+
+    /** The regular backup must not hold up that of a restore point. */
+    private final TaskQueue saves;
+
     private final Supplier<Optional<S>> state;
     private final Supplier<CompletableFuture<?>> catchUp;
     private final Function<S, SchemaRegistryBackupFile> encoder;
@@ -54,6 +59,7 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
             Supplier<CompletableFuture<?>> catchUp,
             Function<S, SchemaRegistryBackupFile> encoder) {
         this.context = context;
+        this.saves = new TaskQueue(context.loop(), 2);
         this.state = state;
         this.catchUp = catchUp;
         this.encoder = encoder;
@@ -72,12 +78,10 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
     @Override
     public CompletableFuture<Void> save() {
         long index = context.image().get().index();
-        return catchUp.get()
-                .thenComposeAsync(
-                        done -> state.get()
-                                .map(newest -> saveNow(newest, index))
-                                .orElseGet(() -> completedFuture(null)),
-                        context.loop());
+        return saves.run(() -> {
+            await(catchUp.get());
+            state.get().ifPresent(newest -> saveNow(newest, index));
+        });
     }
 
     @Override
@@ -85,16 +89,16 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
         Optional.ofNullable(writer).ifPresent(RotatingBackupWriter::invalidate);
     }
 
-    private CompletableFuture<Void> saveNow(S newest, long index) {
+    private void saveNow(S newest, long index) {
         if (writer == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("this broker saves no schemas yet"));
+            throw new IllegalStateException("this broker saves no schemas yet");
         }
         accept(newest, index);
-        return writer.save(
+        await(writer.save(
                 List.of(newest),
                 confirmed.index(),
                 context.loop().clock().wallMs(),
-                timeMs -> encoder.apply(newest).encode());
+                timeMs -> encoder.apply(newest).encode()));
     }
 
     /** Two reads may overtake each other, and the later state must not sort before the earlier one. */
@@ -145,22 +149,22 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
             return offer(confirmed);
         }
         RotatingBackupWriter startedFor = writer;
-        return catchUp.get()
-                .handleAsync((done, failure) -> caughtUp(startedFor, image.index(), failure), context.loop())
-                .thenCompose(Function.identity());
+        return saves.supply(() -> catchUpAndOffer(startedFor, image.index()));
     }
 
-    private CompletableFuture<RunResult> caughtUp(RotatingBackupWriter startedFor, long index, Throwable failure) {
-        if (failure != null) {
+    private RunResult catchUpAndOffer(RotatingBackupWriter startedFor, long index) {
+        try {
+            await(catchUp.get());
+        } catch (RuntimeException failure) {
             startedFor.warn("cannot read the newest schemas for a backup", failure);
-            return completedFuture(RunResult.UNFINISHED);
+            return RunResult.UNFINISHED;
         }
         Optional<S> newest = state.get();
         if (!startedFor.equals(writer) || newest.isEmpty()) {
-            return completedFuture(RunResult.IDLE);
+            return RunResult.IDLE;
         }
         accept(newest.get(), index);
-        return offer(confirmed);
+        return await(offer(confirmed));
     }
 
     private CompletableFuture<RunResult> offer(Confirmed<S> newest) {
