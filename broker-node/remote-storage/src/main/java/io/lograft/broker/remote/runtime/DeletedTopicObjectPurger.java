@@ -1,9 +1,13 @@
 package io.lograft.broker.remote.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.DeletionGracePeriod;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -38,6 +42,7 @@ final class DeletedTopicObjectPurger implements ClusterTask {
     }
 
     private final RemoteStorageContext context;
+    private final TaskQueue steps;
     private final long delayMs;
 
     /** Every broker tracks the delays, so that they do not restart when another broker takes over. */
@@ -47,6 +52,7 @@ final class DeletedTopicObjectPurger implements ClusterTask {
 
     DeletedTopicObjectPurger(RemoteStorageContext context, long delayMs) {
         this.context = context;
+        this.steps = new TaskQueue(context.loop(), 1);
         this.delayMs = delayMs;
     }
 
@@ -80,7 +86,7 @@ final class DeletedTopicObjectPurger implements ClusterTask {
                                         .isOver(context.loop().clock())))
                 .min(Comparator.comparing(DeletedTopicRecord::isPurging)
                         .thenComparingLong(DeletedTopicRecord::deletedMs))
-                .map(topic -> resultOf(step(image, topic, wallMs), topic))
+                .map(topic -> steps.supply(() -> tryStep(image, topic, wallMs)))
                 .orElseGet(() -> CompletableFuture.completedFuture(RunResult.IDLE));
     }
 
@@ -96,46 +102,41 @@ final class DeletedTopicObjectPurger implements ClusterTask {
         }
     }
 
-    private CompletableFuture<Void> step(ClusterImage image, DeletedTopicRecord topic, long wallMs) {
+    private RunResult tryStep(ClusterImage image, DeletedTopicRecord topic, long wallMs) {
         TopicId id = topic.topic().id();
-        if (topic.deletedMs() == 0) {
-            return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.DATED, Math.max(1, wallMs)));
-        }
-        if (!topic.isPurging()) {
-            return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGING, 0));
-        }
-        return someKeys(
-                        Stream.concat(Stream.of(image.clusterId()), image.remote().takenOver().stream())
-                                .toList(),
-                        id)
-                .thenCompose(listed -> listed.isEmpty()
-                        ? context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGED, 0))
-                        : context.store()
-                                .delete(listed.stream()
-                                        .map(ObjectStore.Listed::key)
-                                        .toList()));
-    }
-
-    /** The topic's first keys below the first of these clusters that has any. */
-    private CompletableFuture<List<ObjectStore.Listed>> someKeys(List<String> clusters, TopicId id) {
-        return context.store()
-                .list(RemoteObjectKeys.ofTopic(clusters.getFirst(), id), "")
-                .thenCompose(listed -> listed.isEmpty() && clusters.size() > 1
-                        ? someKeys(clusters.subList(1, clusters.size()), id)
-                        : CompletableFuture.completedFuture(listed));
-    }
-
-    private CompletableFuture<RunResult> resultOf(CompletableFuture<Void> step, DeletedTopicRecord topic) {
-        CompletableFuture<RunResult> result = new CompletableFuture<>();
-        context.when(step, (done, failure) -> {
-            result.complete(failure == null ? RunResult.DONE : RunResult.UNFINISHED);
-            if (failure != null) {
-                LOG.warn(
-                        "cannot delete the objects of the deleted topic {} yet: {}",
-                        topic.topic().name(),
-                        failure.getMessage());
+        try {
+            if (topic.deletedMs() == 0) {
+                advance(id, AdvanceDeletedTopic.Step.DATED, Math.max(1, wallMs));
+            } else if (!topic.isPurging()) {
+                advance(id, AdvanceDeletedTopic.Step.PURGING, 0);
+            } else if (!deleteSomeKeys(image, id)) {
+                advance(id, AdvanceDeletedTopic.Step.PURGED, 0);
             }
-        });
-        return result;
+            return RunResult.DONE;
+        } catch (ObjectStoreException failure) {
+            LOG.warn(
+                    "cannot delete the objects of the deleted topic {} yet: {}",
+                    topic.topic().name(),
+                    failure.getMessage());
+            return RunResult.UNFINISHED;
+        }
+    }
+
+    private void advance(TopicId id, AdvanceDeletedTopic.Step step, long wallMs) {
+        await(context.submit(new AdvanceDeletedTopic(id, step, wallMs)));
+    }
+
+    /** Deletes one listing of the topic's keys, below this cluster or one that it has taken over. False if none is left. */
+    private boolean deleteSomeKeys(ClusterImage image, TopicId id) {
+        for (String cluster : Stream.concat(Stream.of(image.clusterId()), image.remote().takenOver().stream())
+                .toList()) {
+            List<ObjectStore.Listed> listed = await(context.store().list(RemoteObjectKeys.ofTopic(cluster, id), ""));
+            if (!listed.isEmpty()) {
+                await(context.store()
+                        .delete(listed.stream().map(ObjectStore.Listed::key).toList()));
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.remote.RemoteLogEffect.FindFirstObject;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -8,7 +10,6 @@ import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -23,35 +24,29 @@ record FirstObjectFinder(AsyncObjectStore store, FindFirstObject search) {
      *
      * @param sourcePrefix of the cluster that this one was restored from, whose objects a page may list
      */
-    CompletableFuture<Long> run(String sourcePrefix) {
-        CompletableFuture<Long> first =
-                CompletableFuture.completedFuture(search.pointer().extent().endOffset());
-        for (String prefix : Stream.concat(search.prefixes().stream(), Stream.of(sourcePrefix))
+    long run(String sourcePrefix) {
+        long first = Stream.concat(search.prefixes().stream(), Stream.of(sourcePrefix))
                 .distinct()
-                .toList()) {
-            first = first.thenCompose(lowest -> store.list(prefix, RemoteObjectKeys.before(prefix, search.fromOffset()))
-                    .thenApply(listed -> Math.min(lowest, firstOffsetIn(listed))));
-        }
-        return first.thenCompose(offset -> offset <= search.pointer().extent().startOffset()
-                ? CompletableFuture.completedFuture(offset)
-                : deletedBySource(sourcePrefix, "").thenApply(deletedBelow -> Math.min(offset, deletedBelow)));
+                .map(prefix -> await(store.list(prefix, RemoteObjectKeys.before(prefix, search.fromOffset()))))
+                .mapToLong(this::firstOffsetIn)
+                .reduce(search.pointer().extent().endOffset(), Math::min);
+        return first <= search.pointer().extent().startOffset()
+                ? first
+                : Math.min(first, deletedBySource(sourcePrefix));
     }
 
     /** Reads the last manifest of the first listing that has one. Returns 0 if the source has none. */
-    private CompletableFuture<Long> deletedBySource(String prefix, String afterKey) {
-        return store.list(prefix, afterKey).thenCompose(listed -> {
-            if (listed.isEmpty()) {
-                return CompletableFuture.completedFuture(0L);
+    private long deletedBySource(String prefix) {
+        List<ObjectStore.Listed> listed = await(store.list(prefix, ""));
+        while (!listed.isEmpty()) {
+            for (ObjectStore.Listed object : listed.reversed()) {
+                if (object.key().endsWith(RemoteObjectKeys.MANIFEST)) {
+                    return deletedBelow(await(new RemoteObjectDownloader(store).storedManifest(object.key())));
+                }
             }
-            return listed.reversed().stream()
-                    .map(ObjectStore.Listed::key)
-                    .filter(key -> key.endsWith(RemoteObjectKeys.MANIFEST))
-                    .findFirst()
-                    .map(key -> new RemoteObjectDownloader(store)
-                            .storedManifest(key)
-                            .thenApply(this::deletedBelow))
-                    .orElseGet(() -> deletedBySource(prefix, listed.getLast().key()));
-        });
+            listed = await(store.list(prefix, listed.getLast().key()));
+        }
+        return 0;
     }
 
     /** A source that has trimmed an object since the restore has deleted the whole one, which this cluster lists. */

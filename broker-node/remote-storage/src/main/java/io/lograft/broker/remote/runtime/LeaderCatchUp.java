@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
@@ -8,16 +10,18 @@ import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectBuilder;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -31,10 +35,12 @@ final class LeaderCatchUp {
 
     private final TieredLeadershipId partition;
     private final RemoteStorageContext context;
+    private final RemoteWorkQueues queues;
     private final Consumer<ObjectStoreException> failures;
     private long beginAtMs = Long.MIN_VALUE;
 
-    LeaderCatchUp(TieredLeadershipId partition, Consumer<ObjectStoreException> failures) {
+    LeaderCatchUp(TieredLeadershipId partition, RemoteWorkQueues queues, Consumer<ObjectStoreException> failures) {
+        this.queues = queues;
         this.partition = partition;
         this.context = partition.context();
         this.failures = failures;
@@ -42,52 +48,68 @@ final class LeaderCatchUp {
 
     /** Starts an attempt, unless one is running or has just ended. */
     void begin(ReplicaRemoteStorage replica) {
-        MetadataRecord.RemoteLogRecord pointer = context.image().get().remote().log(partition.id());
-        if (context.loop().clock().nowMs() < beginAtMs || !pointer.extent().hasRecords()) {
+        RemoteExtent extent = pointer().extent();
+        if (context.loop().clock().nowMs() < beginAtMs || !extent.hasRecords()) {
             return;
         }
         beginAtMs = Long.MAX_VALUE;
-        CompletableFuture<Void> done = context.downloads()
-                .storedManifest(pointer.manifestKey())
-                .thenCompose(manifest -> reachEnd(replica, manifest)
-                        .thenCompose(reached -> replica.unendedTransactions(partition.leaderEpoch()))
-                        .thenCompose(open -> endTransactions(replica, manifest, open)));
-        context.when(done, (nothing, failure) -> {
-            beginAtMs = context.loop().clock().nowMs() + RETRY_MS;
-            if (pointer.extent().isBackup() && ObjectStoreException.isLoss(failure)) {
-                failures.accept(new ObjectStoreException(
-                        failure.kind(), failure.getMessage() + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE));
-            } else if (failure != null) {
-                failures.accept(failure);
+        (extent.isBackup() ? queues.refills() : queues.catchUps()).execute(() -> {
+            try {
+                catchUp(replica);
+            } catch (ObjectStoreException failure) {
+                failures.accept(
+                        extent.isBackup() && ObjectStoreException.isLoss(failure)
+                                ? new ObjectStoreException(
+                                        failure.kind(),
+                                        failure.getMessage() + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE)
+                                : failure);
             }
+            beginAtMs = context.loop().clock().nowMs() + RETRY_MS;
         });
     }
 
-    private CompletableFuture<Void> reachEnd(ReplicaRemoteStorage replica, RemoteManifest manifest) {
-        if (!replica.lacksUploads()) {
-            return CompletableFuture.completedFuture(null);
+    private void catchUp(ReplicaRemoteStorage replica) {
+        MetadataRecord.RemoteLogRecord pointer = pointer();
+        // The attempt may have waited for its turn.
+        if (!pointer.extent().hasRecords() || !replica.awaits(partition.leaderEpoch())) {
+            return;
         }
-        return manifest.extent().isBackup() ? refill(replica, manifest) : startAtEnd(replica, manifest);
+        RemoteManifest manifest = await(context.downloads().storedManifest(pointer.manifestKey()));
+        if (replica.lacksUploads() && manifest.extent().isBackup()) {
+            refill(replica, manifest);
+        } else if (replica.lacksUploads()) {
+            startAtEnd(replica, manifest);
+        }
+        endTransactions(replica, manifest);
     }
 
-    private CompletableFuture<Void> startAtEnd(ReplicaRemoteStorage replica, RemoteManifest manifest) {
-        return context.downloads()
-                .producers(manifest.entries().getLast())
-                .thenCompose(producers -> requireAccepted(replica.startAt(
-                        partition.leaderEpoch(), manifest.extent().endOffset(), producers)));
+    private MetadataRecord.RemoteLogRecord pointer() {
+        return context.image().get().remote().log(partition.id());
     }
 
-    private CompletableFuture<Void> refill(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+    private void startAtEnd(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+        List<ProducerStates.Entry> producers =
+                await(context.downloads().producers(manifest.entries().getLast()));
+        requireAccepted(
+                replica.startAt(partition.leaderEpoch(), manifest.extent().endOffset(), producers));
+    }
+
+    private void refill(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+        RemoteObjectDownloader downloads = context.downloads();
         // A backup follows a deletion of records only after a moment.
         long start = Math.max(manifest.extent().startOffset(), replica.localStartOffset());
-        return context.downloads()
-                .objects(manifest.entries())
-                .thenCompose(objects -> requireAccepted(replica.startAt(partition.leaderEpoch(), start, List.of()))
-                        .thenCompose(started -> RemoteObjectDownloader.unlessLost(
-                                context.downloads().producers(objects.getLast())))
-                        .thenCompose(producers ->
-                                requireAccepted(replica.inherit(partition.leaderEpoch(), stateOf(objects, producers))))
-                        .thenCompose(inherited -> sequentially(objects, object -> refill(replica, object, start))));
+        List<RemoteObject> objects = await(downloads.objects(manifest.entries()));
+        requireAccepted(replica.startAt(partition.leaderEpoch(), start, List.of()));
+        var producers = RemoteObjectDownloader.awaitUnlessLost(downloads.producers(objects.getLast()));
+        requireAccepted(replica.inherit(partition.leaderEpoch(), stateOf(objects, producers)));
+        for (RemoteObject object : objects) {
+            for (RemoteObjectIndex.Chunk chunk : await(downloads.index(object)).chunks()) {
+                if (chunk.nextOffset() > start) {
+                    ByteBuffer batches = RemoteObjectTrimmer.batchesFrom(start, await(downloads.chunk(object, chunk)));
+                    requireAccepted(replica.refill(partition.leaderEpoch(), batches));
+                }
+            }
+        }
     }
 
     /** A record is at least as old as its upload, and the last object lists the producers that had not expired. */
@@ -109,62 +131,35 @@ final class LeaderCatchUp {
                 0);
     }
 
-    private CompletableFuture<Void> refill(ReplicaRemoteStorage replica, RemoteObject object, long start) {
-        return context.downloads()
-                .index(object)
-                .thenCompose(index -> sequentially(
-                        index.chunks().stream()
-                                .filter(chunk -> chunk.nextOffset() > start)
-                                .toList(),
-                        chunk -> context.downloads()
-                                .chunk(object, chunk)
-                                .thenCompose(batches -> requireAccepted(replica.refill(
-                                        partition.leaderEpoch(), RemoteObjectTrimmer.batchesFrom(start, batches))))));
-    }
-
-    private CompletableFuture<Void> endTransactions(
-            ReplicaRemoteStorage replica, RemoteManifest manifest, List<PartitionProducerStatus> open) {
+    private void endTransactions(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+        List<PartitionProducerStatus> open = await(replica.unendedTransactions(partition.leaderEpoch()));
         if (open.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
         RemoteTransactionOutcomeFinder outcomes = new RemoteTransactionOutcomeFinder(open);
         List<RemoteObject> entries = manifest.entries().stream()
                 .filter(entry -> outcomes.needsBelow(entry.nextOffset()))
                 .toList();
-        return context.downloads()
-                .objects(entries)
-                .thenCompose(objects -> sequentially(objects, object -> search(object, outcomes)))
-                .thenCompose(searched ->
-                        requireAccepted(replica.endTransactions(partition.leaderEpoch(), outcomes.markers())));
-    }
-
-    private CompletableFuture<Void> search(RemoteObject object, RemoteTransactionOutcomeFinder outcomes) {
-        if (!outcomes.needsBelow(object.nextOffset())) {
-            return CompletableFuture.completedFuture(null);
+        for (RemoteObject object : await(context.downloads().objects(entries))) {
+            if (outcomes.needsBelow(object.nextOffset())) {
+                search(object, outcomes);
+            }
         }
-        return context.downloads()
-                .index(object)
-                .thenCompose(index -> sequentially(
-                        index.chunks(),
-                        chunk -> outcomes.needsBelow(chunk.nextOffset())
-                                ? context.downloads()
-                                        .chunk(object, chunk)
-                                        .thenAccept(batches -> outcomes.read(index, batches))
-                                : CompletableFuture.completedFuture(null)));
+        requireAccepted(replica.endTransactions(partition.leaderEpoch(), outcomes.markers()));
     }
 
-    /** Begins each step when the one before has ended. */
-    private static <T> CompletableFuture<Void> sequentially(List<T> items, Function<T, CompletableFuture<Void>> step) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (T item : items) {
-            done = done.thenCompose(before -> step.apply(item));
+    private void search(RemoteObject object, RemoteTransactionOutcomeFinder outcomes) {
+        RemoteObjectIndex index = await(context.downloads().index(object));
+        for (RemoteObjectIndex.Chunk chunk : index.chunks()) {
+            if (outcomes.needsBelow(chunk.nextOffset())) {
+                outcomes.read(index, await(context.downloads().chunk(object, chunk)));
+            }
         }
-        return done;
     }
 
-    private static CompletableFuture<Void> requireAccepted(CompletableFuture<Boolean> change) {
-        return change.thenCompose(isTaken -> isTaken
-                ? CompletableFuture.completedFuture(null)
-                : RemoteStorageContext.failure("the replica did not take the records from remote storage"));
+    private static void requireAccepted(CompletableFuture<Boolean> change) {
+        if (!await(change)) {
+            throw RemoteStorageContext.failure("the replica did not take the records from remote storage");
+        }
     }
 }

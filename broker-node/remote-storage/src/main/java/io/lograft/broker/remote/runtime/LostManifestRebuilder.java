@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
@@ -24,7 +23,7 @@ import java.util.function.Predicate;
  *
  * <p>{@link RemoteObjectChain} decides which objects count.
  *
- * <p>It holds one listing for each cluster, and one entry for each page. An instance runs one search, on one thread at a time.
+ * <p>It holds one listing for each cluster, and one entry for each page. An instance runs one search, in one task.
  *
  * <p>It reads all keys and pages of the partition, so a broker runs only two rebuilds at a time.
  */
@@ -58,16 +57,19 @@ final class LostManifestRebuilder {
      *
      * @param formerPrefixes of the clusters that this one was restored from
      */
-    CompletableFuture<List<RemoteObject>> run(String prefix, List<String> formerPrefixes) {
-        CompletableFuture<Void> listed = addLister(prefix, name -> true).scan(keys -> {
+    List<RemoteObject> run(String prefix, List<String> formerPrefixes) {
+        addLister(prefix, name -> true).scan(keys -> {
             inheritedEnd = Math.min(inheritedEnd, firstUploadedOffset(keys));
-            return notePages(keys, objects -> true);
+            notePages(keys, objects -> true);
         });
         for (String former : formerPrefixes) {
-            ReverseObjectLister lister = addLister(former, this::isInherited);
-            listed = listed.thenCompose(before -> lister.scan(keys -> notePages(keys, this::isInheritedPage)));
+            addLister(former, this::isInherited).scan(keys -> notePages(keys, this::isInheritedPage));
         }
-        return listed.thenCompose(done -> findBelow(extent.endOffset(), 0));
+        for (long end = extent.endOffset(); end > extent.startOffset(); end = found.startOffset()) {
+            takeObjectBelow(end);
+            takePagesBefore();
+        }
+        return found.entries();
     }
 
     private ReverseObjectLister addLister(String prefix, Predicate<RemoteObjectKeys.Name> isWanted) {
@@ -98,66 +100,58 @@ final class LostManifestRebuilder {
                 .orElse(extent.endOffset());
     }
 
-    private CompletableFuture<Void> notePages(List<Stored> keys, Predicate<List<RemoteObject>> isUsablePage) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    private void notePages(List<Stored> keys, Predicate<List<RemoteObject>> isUsablePage) {
         for (Stored stored : keys) {
             String key = stored.listed().key();
             // A page that holds the start may have been unfolded, and be about to be deleted.
             if (stored.name().kind().equals(RemoteObjectKeys.PAGE)
                     && stored.name().number() > extent.startOffset()) {
-                done = done.thenCompose(before -> RemoteObjectDownloader.unlessLost(downloader.page(key)))
-                        .thenAccept(page -> page.filter(isUsablePage)
-                                .map(objects -> RemoteObject.page(key, objects))
-                                // A page of pages may list one that is lost.
-                                .filter(entry -> !entry.isPageOfPages())
-                                // This cluster's own pages come first, and are preferred.
-                                .ifPresent(entry -> pagesByEnd.putIfAbsent(entry.nextOffset(), entry)));
+                RemoteObjectDownloader.awaitUnlessLost(downloader.page(key))
+                        .filter(isUsablePage)
+                        .map(objects -> RemoteObject.page(key, objects))
+                        // A page of pages may list one that is lost.
+                        .filter(entry -> !entry.isPageOfPages())
+                        // This cluster's own pages come first, and are preferred.
+                        .ifPresent(entry -> pagesByEnd.putIfAbsent(entry.nextOffset(), entry));
             }
         }
-        return done;
     }
 
-    private CompletableFuture<List<RemoteObject>> findBelow(long end, int openedCount) {
-        if (end <= extent.startOffset()) {
-            return CompletableFuture.completedFuture(found.entries());
-        }
-        return takeCandidateBelow(end).thenCompose(candidate -> {
-            if (candidate.isEmpty() || openedCount == CANDIDATES_MAX) {
-                return CompletableFuture.failedFuture(new ObjectStoreException(
-                        ObjectStoreException.Kind.MISSING,
-                        "the manifest cannot be rebuilt, because remote storage has no intact object that ends with offset "
-                                + (end - 1) + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE));
+    private void takeObjectBelow(long end) {
+        for (int openedCount = 0; openedCount < CANDIDATES_MAX; openedCount++) {
+            Optional<Stored> candidate = takeCandidateBelow(end);
+            if (candidate.isEmpty()) {
+                break;
             }
-            return RemoteObjectDownloader.unlessLost(open(candidate.get()))
-                    .thenCompose(object -> object.filter(found::offer)
-                            .map(taken -> takePagesBefore())
-                            .orElseGet(() -> findBelow(end, openedCount + 1)));
-        });
+            if (open(candidate.get()).filter(found::offer).isPresent()) {
+                return;
+            }
+        }
+        throw new ObjectStoreException(
+                ObjectStoreException.Kind.MISSING,
+                "the manifest cannot be rebuilt, because remote storage has no intact object that ends with offset "
+                        + (end - 1) + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE);
     }
 
     /** Prefers the greatest base offset, then the latest leader epoch, and then this cluster's own object. */
-    private CompletableFuture<Optional<Stored>> takeCandidateBelow(long end) {
-        CompletableFuture<Void> ready = CompletableFuture.completedFuture(null);
-        for (ReverseObjectLister lister : listers) {
-            ready = ready.thenCompose(before -> lister.seekBelow(end));
-        }
-        return ready.thenApply(all -> listers.stream()
+    private Optional<Stored> takeCandidateBelow(long end) {
+        listers.forEach(lister -> lister.seekBelow(end));
+        return listers.stream()
                 .filter(lister -> lister.peek().isPresent())
                 .reduce(BinaryOperator.minBy(Comparator.comparing(
                         lister -> lister.peek().orElseThrow().name(), RemoteObjectChain.LAST_FIRST)))
-                .map(ReverseObjectLister::take));
+                .map(ReverseObjectLister::take);
     }
 
     /** Pages are taken only in front of an object, so the last entry of the manifest is no page. */
-    private CompletableFuture<List<RemoteObject>> takePagesBefore() {
+    private void takePagesBefore() {
         while (pagesByEnd.containsKey(found.startOffset())) {
             found.offer(pagesByEnd.remove(found.startOffset()));
         }
-        return findBelow(found.startOffset(), 0);
     }
 
     /** The time of the last upload keeps an object at least long enough. */
-    private CompletableFuture<RemoteObject> open(Stored stored) {
-        return downloader.open(stored.listed(), extent.uploadedMs());
+    private Optional<RemoteObject> open(Stored stored) {
+        return RemoteObjectDownloader.awaitUnlessLost(downloader.open(stored.listed(), extent.uploadedMs()));
     }
 }

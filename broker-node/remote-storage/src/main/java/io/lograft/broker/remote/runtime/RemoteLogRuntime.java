@@ -1,5 +1,8 @@
 package io.lograft.broker.remote.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.RemoteLogCore;
@@ -45,6 +48,7 @@ final class RemoteLogRuntime {
     private final RemoteLogCore core;
     private final RemoteUploadQueue uploads;
     private final RemoteSweepQueue sweeps;
+    private final TaskQueue manifests;
     private final LeaderCatchUp catchUp;
     private final StateMachineDriver<RemoteLogEvent, RemoteLogEffect> driver;
     private boolean isSnapshotPending;
@@ -63,15 +67,15 @@ final class RemoteLogRuntime {
     RemoteLogRuntime(
             TieredLeadershipId partition,
             RemoteLogCore core,
-            RemoteUploadQueue uploads,
-            RemoteSweepQueue sweeps,
+            RemoteWorkQueues queues,
             StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> interceptor) {
         this.partition = partition;
         this.context = partition.context();
         this.core = core;
-        this.uploads = uploads;
-        this.sweeps = sweeps;
-        this.catchUp = new LeaderCatchUp(partition, this::warn);
+        this.uploads = queues.uploads();
+        this.sweeps = queues.sweeps();
+        this.manifests = queues.manifests();
+        this.catchUp = new LeaderCatchUp(partition, queues, this::warn);
         this.driver = new StateMachineDriver<>(
                 core::on,
                 StateMachineDriver.Shell.of(this::execute),
@@ -219,14 +223,14 @@ final class RemoteLogRuntime {
                 downloader.page(load.page()).thenApply(RemoteLogEvent.PageLoaded::new);
             case RemoteLogEffect.FindObjects find -> findObjectsInTurn(find);
             case RemoteLogEffect.FindFirstObject find ->
-                findFirstObject(find).thenApply(RemoteLogEvent.FirstObjectFound::new);
+                manifests.supply(() -> new RemoteLogEvent.FirstObjectFound(findFirstObject(find)));
             case RemoteLogEffect.Upload upload -> upload(upload);
             case RemoteLogEffect.FindOverdue find ->
                 context.image().get().supports(Feature.TRIMMED_OBJECTS)
                         ? uploads.add(find)
                         : CompletableFuture.completedFuture(new RemoteLogEvent.OverdueFound(0));
             case RemoteLogEffect.Trim trim -> uploads.add(trim);
-            case RemoteLogEffect.StoreManifest store -> storeManifest(store).thenApply(done -> SUCCEEDED);
+            case RemoteLogEffect.StoreManifest store -> manifests.supply(() -> storeManifest(store));
             case RemoteLogEffect.Commit commit ->
                 context.submit(new MetadataCommand.CommitRemoteLog(
                                 context.self().get(), partition.leaderEpoch(), commit.pointer()))
@@ -254,60 +258,54 @@ final class RemoteLogRuntime {
         Optional<RemoteUploadQueue.Begun> before = begun.filter(
                 objects -> upload.previous().map(RemoteObject::key).equals(Optional.of(objects.lastKey())));
         begun = Optional.empty();
-        return uploads.add(partition, upload, before)
-                .thenApplyAsync(
-                        outcome -> {
-                            begun = outcome.begun();
-                            return outcome.event();
-                        },
-                        context.loop());
+        return uploads.add(partition, upload, before).thenApply(outcome -> {
+            begun = outcome.begun();
+            return outcome.event();
+        });
     }
 
-    private CompletableFuture<Void> storeManifest(RemoteLogEffect.StoreManifest store) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    private RemoteLogEvent storeManifest(RemoteLogEffect.StoreManifest store) {
         for (RemoteLogEffect.StoreManifest.Page page : store.pages()) {
-            done = done.thenCompose(before -> put(page.key(), RemoteManifestCodec.encodePage(page.entries())));
+            put(page.key(), RemoteManifestCodec.encodePage(page.entries()));
         }
-        return done.thenCompose(before -> put(store.key(), RemoteManifestCodec.encode(store.manifest())));
+        put(store.key(), RemoteManifestCodec.encode(store.manifest()));
+        return SUCCEEDED;
     }
 
     /** A search holds a listing in memory, so it takes a turn like a step of a sweep. */
     private CompletableFuture<RemoteLogEvent> findObjectsInTurn(RemoteLogEffect.FindObjects find) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        CompletableFuture<RemoteLogEvent> found = turn.thenCompose(
-                begun -> isStopped ? RemoteStorageContext.failure("the leadership has ended") : findObjects(find));
+        CompletableFuture<RemoteLogEvent> found = turn.thenCompose(begun -> manifests.supply(() -> findObjects(find)));
         context.when(found, (result, failure) -> sweeps.endTurn(1));
         sweeps.add(() -> turn.complete(null));
         return found;
     }
 
-    private CompletableFuture<RemoteLogEvent> findObjects(RemoteLogEffect.FindObjects find) {
+    private RemoteLogEvent findObjects(RemoteLogEffect.FindObjects find) {
+        if (isStopped) {
+            throw RemoteStorageContext.failure("the leadership has ended");
+        }
         // The outcome of the search is news, even shortly after the warning about the manifest.
         warnAtMs = Long.MIN_VALUE;
-        return new LostManifestRebuilder(context.store(), find.extent())
-                .run(find.prefix(), formerPrefixes())
-                .thenApply(entries -> {
-                    LOG.warn("{}: the lost manifest is rebuilt from the objects in remote storage", partition.name());
-                    return new RemoteLogEvent.ObjectsFound(entries);
-                });
+        var entries = new LostManifestRebuilder(context.store(), find.extent()).run(find.prefix(), formerPrefixes());
+        LOG.warn("{}: the lost manifest is rebuilt from the objects in remote storage", partition.name());
+        return new RemoteLogEvent.ObjectsFound(entries);
     }
 
-    private CompletableFuture<Long> findFirstObject(RemoteLogEffect.FindFirstObject find) {
-        var remote = context.image().get().remote();
-        if (remote.origin().isEmpty()) {
-            return CompletableFuture.completedFuture(0L);
+    private long findFirstObject(RemoteLogEffect.FindFirstObject find) {
+        var origin = context.image().get().remote().origin();
+        if (origin.isEmpty()) {
+            return 0;
         }
-        return new FirstObjectFinder(context.store(), find)
-                .run(RemoteObjectKeys.ofPartition(remote.origin().get().source(), partition.id()))
-                .thenApply(offset -> {
-                    if (offset > find.pointer().extent().startOffset()) {
-                        LOG.warn(
-                                "{}: the cluster that this one was restored from has deleted the objects below offset {}, so readers skip them",
-                                partition.name(),
-                                offset);
-                    }
-                    return offset;
-                });
+        long offset = new FirstObjectFinder(context.store(), find)
+                .run(RemoteObjectKeys.ofPartition(origin.get().source(), partition.id()));
+        if (offset > find.pointer().extent().startOffset()) {
+            LOG.warn(
+                    "{}: the cluster that this one was restored from has deleted the objects below offset {}, so readers skip them",
+                    partition.name(),
+                    offset);
+        }
+        return offset;
     }
 
     private List<String> formerPrefixes() {
@@ -316,8 +314,8 @@ final class RemoteLogRuntime {
                 .toList();
     }
 
-    private CompletableFuture<Void> put(String key, byte[] bytes) {
-        return context.store().put(key, List.of(ByteBuffer.wrap(bytes)));
+    private void put(String key, byte[] bytes) {
+        await(context.store().put(key, List.of(ByteBuffer.wrap(bytes))));
     }
 
     private void warn(ObjectStoreException failure) {

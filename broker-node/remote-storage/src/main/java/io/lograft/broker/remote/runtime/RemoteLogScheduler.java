@@ -38,8 +38,7 @@ public final class RemoteLogScheduler {
     private final RemoteStorageContext context;
     private final RemoteLogLimits limits;
     private final Function<PartitionId, StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect>> interceptors;
-    private final RemoteUploadQueue uploads;
-    private final RemoteSweepQueue sweeps;
+    private final RemoteWorkQueues queues;
     private final DeletedTopicObjectPurger deletedTopics;
     private final Map<PartitionId, RemoteLogRuntime> led = new TreeMap<>();
     private long seenIndex = -1;
@@ -54,8 +53,7 @@ public final class RemoteLogScheduler {
         this.context = context;
         this.limits = settings.limits();
         this.interceptors = interceptors;
-        this.uploads = new RemoteUploadQueue(context, settings);
-        this.sweeps = new RemoteSweepQueue(context.loop(), limits);
+        this.queues = RemoteWorkQueues.of(context, settings);
         this.deletedTopics = new DeletedTopicObjectPurger(context, settings.topicDeleteDelayMs());
     }
 
@@ -82,7 +80,7 @@ public final class RemoteLogScheduler {
 
     /** Returns the size of the objects that wait in memory for the end of their upload. */
     public long uploadingBytes() {
-        return uploads.heldBytes();
+        return queues.uploads().heldBytes();
     }
 
     /** Returns the upload state of each partition that this broker leads. */
@@ -154,8 +152,7 @@ public final class RemoteLogScheduler {
                         new RemoteLogRuntime(
                                 new TieredLeadershipId(context, id, image.nameOf(id), partition.leaderEpoch()),
                                 core,
-                                uploads,
-                                sweeps,
+                                queues,
                                 interceptors.apply(id)));
             }
         }
@@ -163,6 +160,6 @@ public final class RemoteLogScheduler {
 
     /** Applies another upload rate and producer expiry. Need not run on the loop. */
     public void reconfigure(long uploadBytesPerSecond, long producerExpiryMs) {
-        uploads.reconfigure(uploadBytesPerSecond, producerExpiryMs);
+        queues.uploads().reconfigure(uploadBytesPerSecond, producerExpiryMs);
     }
 }

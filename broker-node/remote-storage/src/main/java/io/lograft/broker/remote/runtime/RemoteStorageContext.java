@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * The broker dependencies that {@link RemoteLogScheduler} and its components need for tiered storage.
  *
  * @param self this broker's present registration
- * @param loop the event loop that owns all state of this package
+ * @param loop the event loop that owns all state of this package, and runs its tasks
  * @param logReaders the threads that read the batches for uploads, which may wait for the disk
  * @param random makes object keys unique
  */
@@ -45,13 +45,15 @@ public record RemoteStorageContext(
 
     /** Fails with the quorum's message if the command is refused or not answered. */
     CompletableFuture<Void> submit(MetadataCommand command) {
-        return quorum.submit(command)
-                .thenCompose(
-                        reply -> reply.isOk() ? CompletableFuture.completedFuture(null) : failure(reply.message()));
+        return quorum.submit(command).thenAccept(reply -> {
+            if (!reply.isOk()) {
+                throw failure(reply.message());
+            }
+        });
     }
 
-    static <T> CompletableFuture<T> failure(String message) {
-        return CompletableFuture.failedFuture(new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE, message));
+    static ObjectStoreException failure(String message) {
+        return new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE, message);
     }
 
     /**

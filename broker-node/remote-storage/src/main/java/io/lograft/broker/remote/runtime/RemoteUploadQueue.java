@@ -1,5 +1,9 @@
 package io.lograft.broker.remote.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
@@ -10,15 +14,11 @@ import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.EpochStart;
-import io.lograft.model.FutureErrors;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,14 +48,14 @@ public final class RemoteUploadQueue {
     private final RemoteTransferRateLimiter rateLimiter;
 
     /** Each partition has at most one transfer here. A running one keeps its place until its object is stored or given up. */
-    private final Queue<Supplier<CompletableFuture<?>>> waiting = new ArrayDeque<>();
+    private final TaskQueue transfers;
 
     private final AtomicLong heldBytes = new AtomicLong();
-    private int runningCount;
 
     RemoteUploadQueue(RemoteStorageContext context, RemoteLogScheduler.Settings settings) {
         this.context = context;
         this.settings = settings;
+        this.transfers = new TaskQueue(context.loop(), settings.limits().uploadsMax());
         this.rateLimiter = new RemoteTransferRateLimiter(settings.uploadBytesPerSecond());
     }
 
@@ -67,41 +67,46 @@ public final class RemoteUploadQueue {
         rateLimiter.limitTo(bytesPerSecond);
     }
 
-    /** Builds and stores an object. {@code before} are the objects in front of it that may not be stored yet. */
+    /**
+     * Builds and stores an object. {@code before} are the objects in front of it that may not be stored yet. The future
+     * completes on the loop.
+     */
     CompletableFuture<Outcome> add(
             TieredLeadershipId partition, RemoteLogEffect.Upload upload, Optional<Begun> before) {
         CompletableFuture<Void> earlier =
                 before.map(Begun::stored).orElseGet(() -> CompletableFuture.completedFuture(null));
+        CompletableFuture<Void> own = new CompletableFuture<>();
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         boolean mayContinue = upload.mayContinue() && isRoundQuick();
-        enqueue(() -> (earlier.isCompletedExceptionally() ? earlier : CompletableFuture.<Void>completedFuture(null))
-                        .thenCompose(none -> before.map(begun -> CompletableFuture.completedFuture(begun.producers()))
-                                .orElseGet(() -> producersBefore(partition, upload)))
-                        .thenComposeAsync(producers -> read(partition, upload, producers), context.logReaders())
-                        .thenCompose(finished -> {
-                            CompletableFuture<Void> own = store(finished);
-                            relay(
-                                    outcomeOf(upload, mayContinue, finished, CompletableFuture.allOf(earlier, own)),
-                                    outcome);
-                            return own;
-                        }))
-                .exceptionally(failure -> {
-                    outcome.completeExceptionally(failure);
-                    return null;
-                });
+        transfers.execute(() -> {
+            try {
+                if (earlier.isCompletedExceptionally()) {
+                    await(earlier);
+                }
+                var producers = before.map(Begun::producers).orElseGet(() -> producersBefore(partition, upload));
+                var finished = Task.offload(context.logReaders(), () -> read(partition, upload, producers));
+                respond(outcome, upload, mayContinue, finished, CompletableFuture.allOf(earlier, own));
+                store(finished);
+                own.complete(null);
+            } catch (ObjectStoreException failure) {
+                outcome.completeExceptionally(failure);
+                own.completeExceptionally(failure);
+            }
+        });
         return outcome;
     }
 
     /** Where the rate limit or other partitions set the pace, uploading ahead would only delay the commit. */
     private boolean isRoundQuick() {
         RemoteLogLimits limits = settings.limits();
-        return waiting.size() < limits.uploadsMax()
+        return transfers.waitingCount() < limits.uploadsMax()
                 && (long) limits.objectsPerManifest() * limits.objectBytes() / ROUND_SECONDS_MAX
                         <= settings.uploadBytesPerSecond();
     }
 
-    /** The result retains none of the object's batches, because it may wait for other objects. */
-    private CompletableFuture<Outcome> outcomeOf(
+    /** Responds now if the next object may begin, and else once all are stored. That wait retains no batches. */
+    private void respond(
+            CompletableFuture<Outcome> outcome,
             RemoteLogEffect.Upload upload,
             boolean mayContinue,
             RemoteObjectBuilder.Finished finished,
@@ -111,80 +116,54 @@ public final class RemoteUploadQueue {
         boolean continues = mayContinue
                 && object.sizeBytes() >= settings.limits().objectBytes()
                 && object.nextOffset() < upload.endOffset();
-        return continues
-                ? CompletableFuture.completedFuture(new Outcome(
-                        new RemoteLogEvent.UploadBegun(object, epochs),
-                        Optional.of(new Begun(object.key(), finished.producers(), stored))))
-                : stored.thenApply(all -> new Outcome(new RemoteLogEvent.Uploaded(object, epochs), Optional.empty()));
-    }
-
-    private static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
-        from.whenComplete((value, failure) -> {
+        if (continues) {
+            Begun begun = new Begun(object.key(), finished.producers(), stored);
+            outcome.complete(new Outcome(new RemoteLogEvent.UploadBegun(object, epochs), Optional.of(begun)));
+            return;
+        }
+        stored.whenComplete((all, failure) -> {
             if (failure == null) {
-                to.complete(value);
+                outcome.complete(new Outcome(new RemoteLogEvent.Uploaded(object, epochs), Optional.empty()));
             } else {
-                to.completeExceptionally(failure);
+                outcome.completeExceptionally(failure);
             }
         });
     }
 
     CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.FindOverdue find) {
-        return enqueue(() -> new RemoteObjectTrimmer(context.downloads(), find.object())
-                .findOverdue(find.rules())
-                .thenApply(RemoteLogEvent.OverdueFound::new));
+        return transfers.supply(() -> new RemoteLogEvent.OverdueFound(
+                new RemoteObjectTrimmer(context.downloads(), find.object()).findOverdue(find.rules())));
     }
 
     CompletableFuture<RemoteLogEvent> add(RemoteLogEffect.Trim trim) {
-        return enqueue(() -> new RemoteObjectTrimmer(context.downloads(), trim.object())
-                .copyFrom(trim.fromOffset(), trim.key())
-                .thenCompose(
-                        finished -> store(finished).thenApply(done -> new RemoteLogEvent.Trimmed(finished.object()))));
-    }
-
-    private <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> transfer) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        waiting.add(() -> {
-            relay(transfer.get(), result);
-            return result;
+        return transfers.supply(() -> {
+            var copy =
+                    new RemoteObjectTrimmer(context.downloads(), trim.object()).copyFrom(trim.fromOffset(), trim.key());
+            store(copy);
+            return new RemoteLogEvent.Trimmed(copy.object());
         });
-        startWaiting();
-        return result;
-    }
-
-    private void startWaiting() {
-        while (runningCount < settings.limits().uploadsMax() && !waiting.isEmpty()) {
-            runningCount++;
-            context.when(waiting.remove().get(), (response, failure) -> {
-                runningCount--;
-                startWaiting();
-            });
-        }
     }
 
     /** The replica knows its producers only as they are at the log end, so each footer follows from the one before. */
-    private CompletableFuture<List<ProducerStates.Entry>> producersBefore(
-            TieredLeadershipId partition, RemoteLogEffect.Upload upload) {
-        return upload.previous()
-                .map(context.downloads()::producers)
-                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
-                .exceptionallyCompose(failure -> {
-                    if (ObjectStoreException.isLoss(failure)) {
-                        LOG.error(
-                                "{}: {}; uploads continue",
-                                partition.name(),
-                                FutureErrors.unwrap(failure).getMessage());
-                        return CompletableFuture.completedFuture(List.of());
-                    }
-                    return CompletableFuture.failedFuture(failure);
-                });
+    private List<ProducerStates.Entry> producersBefore(TieredLeadershipId partition, RemoteLogEffect.Upload upload) {
+        try {
+            return upload.previous()
+                    .map(object -> await(context.downloads().producers(object)))
+                    .orElse(List.of());
+        } catch (ObjectStoreException failure) {
+            if (!ObjectStoreException.isLoss(failure)) {
+                throw failure;
+            }
+            LOG.error("{}: {}; uploads continue", partition.name(), failure.getMessage());
+            return List.of();
+        }
     }
 
-    private CompletableFuture<RemoteObjectBuilder.Finished> read(
+    private RemoteObjectBuilder.Finished read(
             TieredLeadershipId partition, RemoteLogEffect.Upload upload, List<ProducerStates.Entry> producers) {
-
         ReplicaRuntime replica = partition.replica().orElse(null);
         if (replica == null) {
-            return RemoteStorageContext.failure("the replica is no longer here");
+            throw RemoteStorageContext.failure("the replica is no longer here");
         }
         RemoteObjectBuilder draft = new RemoteObjectBuilder(
                 upload.fromOffset(),
@@ -198,22 +177,24 @@ public final class RemoteUploadQueue {
             if (!replica.isStopped()) {
                 replica.readFailed(failed);
             }
-            return RemoteStorageContext.failure("cannot read the local log: " + failed.getMessage());
+            throw RemoteStorageContext.failure("cannot read the local log: " + failed.getMessage());
         }
         // A deposed leader's log may have been truncated, and a restore could take its manifest for the newest.
         if (draft.sizeBytes() == 0 || !partition.isLedIn(context.image().get())) {
-            return RemoteStorageContext.failure("the log has changed at offset " + upload.fromOffset());
+            throw RemoteStorageContext.failure("the log has changed at offset " + upload.fromOffset());
         }
-        return CompletableFuture.completedFuture(draft.build(upload.key(), settings.producerExpiryMs()));
+        return draft.build(upload.key(), settings.producerExpiryMs());
     }
 
-    private CompletableFuture<Void> store(RemoteObjectBuilder.Finished finished) {
+    private void store(RemoteObjectBuilder.Finished finished) {
         long bytes = finished.object().storedBytes();
         heldBytes.addAndGet(bytes);
-        return CompletableFuture.supplyAsync(() -> rateLimiter.turn(bytes, context.loop()), context.loop())
-                .thenCompose(turn -> turn)
-                .thenCompose(due -> context.store().put(finished.object().key(), finished.parts()))
-                .whenComplete((done, failure) -> heldBytes.addAndGet(-bytes));
+        try {
+            await(rateLimiter.turn(bytes, context.loop()));
+            await(context.store().put(finished.object().key(), finished.parts()));
+        } finally {
+            heldBytes.addAndGet(-bytes);
+        }
     }
 
     /** Returns the size of the objects that are built and not stored yet. Any thread may call it. */

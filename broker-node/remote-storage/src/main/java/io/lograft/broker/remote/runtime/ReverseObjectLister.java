@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -9,14 +9,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Returns the data objects below one partition's prefix from the highest base offset down, and holds one listing at a
  * time. A store lists only upwards. So a first pass notes where each listing begins, and a listing is requested again
- * when its objects are needed. Used by one thread at a time.
+ * when its objects are needed. Owned by: one task.
  */
 final class ReverseObjectLister {
     /** A listed key with its parts. */
@@ -40,51 +39,53 @@ final class ReverseObjectLister {
     }
 
     /** Makes the first pass. {@code work} gets the wanted keys of each listing, of all kinds, before the next is requested. */
-    CompletableFuture<Void> scan(Function<List<Stored>, CompletableFuture<Void>> work) {
-        return scanAfter("", work);
-    }
-
-    private CompletableFuture<Void> scanAfter(String afterKey, Function<List<Stored>, CompletableFuture<Void>> work) {
-        return store.list(prefix, afterKey).thenCompose(listing -> {
-            if (listing.isEmpty()) {
-                return completedFuture(null);
-            }
+    void scan(Consumer<List<Stored>> work) {
+        String afterKey = "";
+        for (List<Listed> listing = list(afterKey); !listing.isEmpty(); listing = list(afterKey)) {
             String lastKey = listing.getLast().key();
             List<Stored> keys = wanted(listing);
-            keys.stream()
-                    .filter(ReverseObjectLister::isObject)
-                    .findFirst()
-                    .ifPresent(first -> unloaded.add(
-                            new KeyRange(afterKey, lastKey, first.name().number())));
-            return work.apply(keys).thenCompose(done -> scanAfter(lastKey, work));
-        });
+            Optional<Stored> first =
+                    keys.stream().filter(ReverseObjectLister::isObject).findFirst();
+            if (first.isPresent()) {
+                unloaded.add(new KeyRange(afterKey, lastKey, first.get().name().number()));
+            }
+            work.accept(keys);
+            afterKey = lastKey;
+        }
+    }
+
+    private List<Listed> list(String afterKey) {
+        return await(store.list(prefix, afterKey));
     }
 
     /** Skips the objects that begin at or above an offset. Afterwards {@link #peek} has the next one, if there is any. */
-    CompletableFuture<Void> seekBelow(long offset) {
-        while (!loaded.isEmpty() && loaded.getLast().name().number() >= offset) {
-            loaded.removeLast();
-        }
+    void seekBelow(long offset) {
         while (!unloaded.isEmpty() && unloaded.getLast().baseOffset() >= offset) {
             unloaded.removeLast();
         }
-        if (!loaded.isEmpty() || unloaded.isEmpty()) {
-            return completedFuture(null);
+        skipLoadedFrom(offset);
+        while (loaded.isEmpty() && !unloaded.isEmpty()) {
+            load(unloaded.removeLast());
+            skipLoadedFrom(offset);
         }
-        KeyRange range = unloaded.removeLast();
-        return load(range.afterKey(), range.lastKey()).thenCompose(done -> seekBelow(offset));
+    }
+
+    private void skipLoadedFrom(long offset) {
+        while (!loaded.isEmpty() && loaded.getLast().name().number() >= offset) {
+            loaded.removeLast();
+        }
     }
 
     /** One listing may not reach the last key, because keys were added or the store answers with fewer this time. */
-    private CompletableFuture<Void> load(String afterKey, String lastKey) {
-        return store.list(prefix, afterKey).thenCompose(listing -> {
+    private void load(KeyRange range) {
+        String afterKey = range.afterKey();
+        while (afterKey.compareTo(range.lastKey()) < 0) {
+            List<Listed> listing = list(afterKey);
             wanted(listing).stream()
-                    .filter(key -> isObject(key) && key.listed().key().compareTo(lastKey) <= 0)
+                    .filter(key -> isObject(key) && key.listed().key().compareTo(range.lastKey()) <= 0)
                     .forEach(loaded::add);
-            return listing.isEmpty() || listing.getLast().key().compareTo(lastKey) >= 0
-                    ? completedFuture(null)
-                    : load(listing.getLast().key(), lastKey);
-        });
+            afterKey = listing.isEmpty() ? range.lastKey() : listing.getLast().key();
+        }
     }
 
     Optional<Stored> peek() {

@@ -2,6 +2,8 @@ package io.lograft.broker.remote.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.concurrent.ManualLoop;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.ComputedHistory;
 import io.lograft.broker.remote.ComputedHistoryStore;
 import io.lograft.broker.remote.TieredBroker;
@@ -38,10 +40,13 @@ final class LostManifestRebuilderTest {
                 new ThreadedAsyncObjectStore(store, requests::add, new ThreadedAsyncObjectStore.Counts());
         LostManifestRebuilder rebuilder = new LostManifestRebuilder(calls, lost.extent());
 
-        CompletableFuture<List<RemoteObject>> rebuilt = rebuilder.run(KEYS.prefix(), List.of());
+        ManualLoop tasks = new ManualLoop();
+        CompletableFuture<List<RemoteObject>> rebuilt = new TaskQueue(tasks.loop(), 1).supply(() -> rebuilder.run(KEYS.prefix(), List.of()));
+        tasks.pass(0);
         long retainedMax = 0;
         for (int count = 0; !requests.isEmpty(); count++) {
             requests.remove().run();
+            tasks.pass(0);
             retainedMax = Math.max(retainedMax, count % 16 == 0 ? ReachableObjects.count(rebuilder, calls) : 0);
         }
 

@@ -73,7 +73,7 @@ final class DamagedBroker {
 
     private FetchBatchSource startUploads(SimWorld world, AsyncObjectStore store) {
         BrokerSession session = process.member().session();
-        EventLoop loop = process.threads().loop("remote", process.machine().clock());
+        EventLoop loop = process.threads().taskLoop("remote", process.machine().clock());
         RemoteStorageContext context = new RemoteStorageContext(
                 () -> new BrokerRef(process.brokerId(), session.brokerEpoch()),
                 session::image,

@@ -83,7 +83,7 @@ public final class SimTiering {
     /** Starts the uploads of a process, and returns its source for readers. */
     public FetchBatchSource start(SimProcess process) {
         BrokerSession session = process.member().session();
-        EventLoop loop = process.threads().loop("remote", process.machine().clock());
+        EventLoop loop = process.threads().taskLoop("remote", process.machine().clock());
         AsyncObjectStore calls = bucket.callsOf(process);
         RemoteStorageContext context = new RemoteStorageContext(
                 () -> new BrokerRef(process.brokerId(), session.brokerEpoch()),
